@@ -228,6 +228,7 @@ internal static class WireMap
                 : summary!.ReadyNodes > 0 ? RegionDetail.Ready
                 : RegionDetail.NoNodes,
             IsEvacuated = summary is { IsEvacuated: true } ? true : null,
+            QuarantinedUntil = summary?.Quarantine?.Until,
             Here = answer.Region == self,
             AsOf = summary?.At,
             AgeSeconds = answer.View is not null ? 0 : answer.HeardAt is { } at ? Math.Max(0, (now - at).TotalSeconds) : null,
@@ -244,6 +245,7 @@ internal static class WireMap
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble ?? (summary is { IsEvacuated: true }
                 ? $"It is evacuated, and starts nothing until `lepton region evacuate {answer.Region} --undo`."
+                : summary?.Quarantine is { Until: not null } quarantine ? quarantine.Describe()
                 : null),
             Stores = answer.View is { Buckets: { IsDefaultOrEmpty: false } buckets }
                 ? [.. buckets.Select(b => new RegionBucket { Prefix = b.Prefix, State = b.State, Message = b.Message })]

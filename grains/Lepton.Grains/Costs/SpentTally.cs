@@ -108,7 +108,7 @@ internal sealed class SpentTally(
             ? Starts.GetValueOrDefault(task, run.ChargedFrom)
             : run.ChargedFrom;
         if (start is not { } begin) return null;
-        var end = run.End?.EndedAt ?? query.To;
+        var end = run.ChargedUntil ?? query.To;
         var (from, to) = (begin > query.From ? begin : query.From, end < query.To ? end : query.To);
         if (to <= from) return null;
         return (from, to - from, run.End is null, (to - from) / (end - begin));

@@ -4,6 +4,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Nodes;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Grains.Nodes;
 
@@ -20,11 +21,19 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
     private bool _hasTriedMove;
     private long _wroteAt = setup.Clock.GetTimestamp();
 
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         AgentSilo.Take();
         _congestion = ServiceProvider.GetService<CongestionControl>();
-        return base.OnActivateAsync(cancellationToken);
+        await base.OnActivateAsync(cancellationToken);
+
+        // A host starts its listeners last, and on a starved machine long after its grains.
+        var host = ServiceProvider.GetService<IHostApplicationLifetime>();
+        if (host is { ApplicationStarted.IsCancellationRequested: false } && Machine is NodeMachine node)
+        {
+            node.AwaitListener();
+            TellWhenListening(host.ApplicationStarted).Ignore();
+        }
     }
 
     public async Task<Reply> Beat(AgentBeat beat, IAgentHints hints)
@@ -64,6 +73,13 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
     private async Task<Reply> Probe() => await ServiceProvider.GetRequiredService<IStoreProbe>().TakesWrites()
         ? Ack.Done
         : new Unanswered("The store takes no writes.");
+
+    private async Task TellWhenListening(CancellationToken started)
+    {
+        await Task.Delay(Timeout.InfiniteTimeSpan, started).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        while (await Ask(new ListenerIsUp()) is Busy) await Task.Delay(Setup.Settings.ResendFirst, Setup.Clock);
+    }
 
     private bool IsAt(SiloAddress silo) => silo.Equals(GrainContext.Address.SiloAddress);
 

@@ -4,6 +4,7 @@ using Lepton.Grains.Mirrors;
 using Lepton.Grains.Placement;
 using Lepton.Grains.Watching;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Regions;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Grains.Regions;
@@ -19,6 +20,8 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     /// <summary>However many look, the nodes are asked once in this time.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(0.5);
 
+    private static readonly TimeSpan s_checkStoreEvery = TimeSpan.FromSeconds(3);
+
     private readonly TaskNotes _notes = new(setup.Clock);
     private readonly ClusterBook _clusters = new(setup.Settings.Region, setup.Clock);
     private readonly DispatchWindow _buddyDispatches = new();
@@ -26,13 +29,16 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     private ActivityBook? _book;
     private long _askedAt;
 
+    /// <summary>What the machine was last told of the store; null: it was too busy to listen.</summary>
+    private bool? _storeFails = false;
+
     /// <summary>The machine knows no disk and no figures of devices: both are told beside its view.</summary>
     public override async Task<Reply> Ask(Message message)
     {
         _notes.Note(message);
         var reply = await base.Ask(message);
         if (reply is not RegionView view) return reply;
-        if (health is not null) view = view with { StoreTrouble = await health.Trouble(CancellationToken.None) };
+        if (health is not null) view = view with { StoreTrouble = await CheckStore(CancellationToken.None) };
         view = view with { Certificate = ServiceProvider.GetService<Func<RegionCertificate>>()?.Invoke() };
         view = view with { Buckets = ServiceProvider.GetService<Func<ImmutableArray<StoreReport>>>()?.Invoke() ?? [] };
         view = view with { IsDatabaseUnverified = ServiceProvider.GetService<DatabaseLink>()?.IsUnverified == true };
@@ -56,6 +62,12 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         Setup.Backlog.BeginLoading();
+        if (health is not null && Setup.Settings.Fleet.Length > 1)
+        {
+            var every = new GrainTimerCreationOptions(TimeSpan.Zero, s_checkStoreEvery) { Interleave = true };
+            this.RegisterGrainTimer(cancel => CheckStore(cancel), every);
+        }
+
         return base.OnActivateAsync(cancellationToken);
     }
 
@@ -86,6 +98,20 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
         DispatchWindow.Limits(to, message) ? _buddyDispatches.Send(to, message, base.Send) : base.Send(to, message);
 
     private protected override void Scanned(IReadOnlyList<Row> rows) => Setup.Backlog.Load(rows.OfType<JobRow>());
+
+    /// <summary>A database may still take writes on a full disk, so the machine would not notice it.</summary>
+    private async Task<string?> CheckStore(CancellationToken cancel)
+    {
+        var trouble = await health!.Trouble(cancel);
+        if (_storeFails != (trouble is not null)) TellMachine(trouble).Ignore();
+        return trouble;
+    }
+
+    private async Task TellMachine(string? trouble)
+    {
+        _storeFails = trouble is not null;
+        if (await base.Ask(new StoreChanged(trouble)) is not Ack) _storeFails = null;
+    }
 
     private Task<ImmutableArray<NodeActivity>> Activity(RegionView view, ImmutableArray<string> watched)
     {

@@ -217,6 +217,10 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
 
     public static Finding State(RegionDetail region) => region.State switch
     {
+        RegionDetail.Ready when region.QuarantinedUntil is not null => Finding.Warn(
+            "region",
+            $"{region.Region} is in quarantine: {region.Message}",
+            "Read the logs of the failed attempts. After the repair, cordon and resume its nodes."),
         RegionDetail.Ready => Finding.Ok("region", $"{region.Region} is ready: {region.ReadyNodes} of {Words.Count(region.Nodes ?? 0, "node")}"),
         RegionDetail.NoNodes when region.IsEvacuated == true => Finding.Warn(
             "region",

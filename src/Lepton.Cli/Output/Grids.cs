@@ -119,7 +119,9 @@ internal static class Grids
             };
         foreach (var r in regions)
         {
-            var state = r is { State: RegionDetail.NoNodes, IsEvacuated: true } ? "Evacuated" : r.State;
+            var state = r is { State: RegionDetail.NoNodes, IsEvacuated: true } ? "Evacuated"
+                : r is { State: RegionDetail.Ready, QuarantinedUntil: not null } ? "Quarantined"
+                : r.State;
             string?[] cells =
             [
                 r.Here ? $"{r.Region} *" : r.Region, state, $"{r.Nodes}", $"{r.ReadyNodes}", Words.Cpus(r.Total),

@@ -13,6 +13,9 @@ public sealed record RegionDetail
     /// <summary>True while it is evacuated, and so has no ready node. Absent: it is not.</summary>
     public bool? IsEvacuated { get; init; }
 
+    /// <summary>Until then it gets no work that can run elsewhere, because its starts fail. See the message.</summary>
+    public DateTimeOffset? QuarantinedUntil { get; init; }
+
     /// <summary>True for the region that answers.</summary>
     public required bool Here { get; init; }
 

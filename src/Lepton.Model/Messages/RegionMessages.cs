@@ -49,6 +49,11 @@ public sealed record TaskWaits(
     /// <summary>When a gang member had each of its checkpoints without a manifest.</summary>
     [Id(810)] internal ImmutableArray<SetSpan> Spans { get; init; }
 
+    [Id(1040)] internal bool IsFailedStart { get; init; }
+
+    /// <summary>See <see cref="AttemptEnd.IsRegionFault"/>.</summary>
+    [Id(1041)] internal bool IsRegionFault { get; init; }
+
     /// <summary>See <see cref="TaskRow.RaisedMemory"/>.</summary>
     [Id(8)] internal long RaisedMemory { get; init; }
 

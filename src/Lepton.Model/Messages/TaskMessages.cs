@@ -41,6 +41,9 @@ public sealed record Dispatch(
 
     /// <summary>See <see cref="AttemptRecord.Rate"/>.</summary>
     [Id(240)] internal AttemptRate? Rate { get; init; }
+
+    /// <summary>The task could run in another region, so a failed start is worth a <see cref="JudgeStart"/>.</summary>
+    [Id(1040)] internal bool JudgesStart { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("Dispatched")]
@@ -147,6 +150,9 @@ public sealed record DelegationLost([property: Id(0)] TaskId Task, [property: Id
 
     /// <summary>When the region decided this; null: just now.</summary>
     [Id(3)] public DateTimeOffset? DecidedAt { get; init; }
+
+    /// <summary>When the silent region was last heard; null: that is unknown.</summary>
+    [Id(1040)] internal DateTimeOffset? HeardAt { get; init; }
 }
 
 /// <summary>Region to a guest record: its owner has been silent past the lease; do as the policy says.</summary>

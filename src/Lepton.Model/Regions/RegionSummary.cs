@@ -76,6 +76,14 @@ public sealed record RegionSummary(
     /// <summary>It takes no work until its evacuation is undone.</summary>
     [Id(260)] internal bool IsEvacuated { get; init; }
 
+    /// <summary>Why its store cannot be written; null: it can. It takes no work meanwhile.</summary>
+    [Id(1040)] internal string? StoreTrouble { get; init; }
+
+    [Id(1041)] internal RegionQuarantine? Quarantine { get; init; }
+
+    /// <summary>What its tasks have lately shown about the nodes of other regions.</summary>
+    [Id(1042)] internal ImmutableArray<RegionStrike> Strikes { get; init; }
+
     /// <summary>The machines that its pools pay for.</summary>
     [Id(261)] internal int RentedMachines { get; init; }
 

@@ -75,6 +75,9 @@ public sealed record AttemptRecord(
     /// <summary>See <see cref="RunSpec.RestoreNote"/>. Only the first member of a gang stores it.</summary>
     [Id(484)] internal string? RestoreNote { get; init; }
 
+    /// <summary>What its node has charged, if that was reported only after the attempt had been given up.</summary>
+    [Id(1040)] internal DateTimeOffset? RanUntil { get; init; }
+
     internal CheckpointRead Read => (Timing?.Read ?? default).Then(End?.Read);
 
     /// <summary>The newest set of its own files, which it has saved or was given.</summary>
@@ -94,6 +97,10 @@ public sealed record AttemptRecord(
         { StartedAt: null, Cause: AttemptEndCause.LeaseExpired or AttemptEndCause.NodeLost } => StartedAt,
         _ => End.StartedAt,
     };
+
+    /// <summary>The time until which the attempt is charged; null: it has not ended.</summary>
+    internal DateTimeOffset? ChargedUntil =>
+        End?.Cause == AttemptEndCause.LeaseExpired ? RanUntil ?? End.ChargedUntil : End?.ChargedUntil;
 
     /// <summary>The attempt only built the environment, or tried to.</summary>
     internal bool WasSetup => End?.Cause is AttemptEndCause.SetUp or AttemptEndCause.SetupFailed;

@@ -228,6 +228,15 @@ public sealed record AttemptEnd(
     /// <summary>The mean rent of its cores, if it shared a rented machine with attempts that held devices.</summary>
     [Id(860)] internal long? MeanRent { get; init; }
 
+    /// <summary>Its last lease ended, or its last pause began, at this time. Null: it ran until its end.</summary>
+    [Id(1040)] internal DateTimeOffset? RanUntil { get; init; }
+
+    /// <summary>It failed at its start in a region where such work does not run, so no retry is counted.</summary>
+    [Id(1041)] internal bool IsRegionFault { get; init; }
+
+    /// <summary>The time until which the attempt is charged.</summary>
+    internal DateTimeOffset ChargedUntil => RanUntil < EndedAt ? RanUntil.Value : EndedAt;
+
     /// <summary>No later attempt resumes from the checkpoint that this one was given.</summary>
     internal bool DiscardsCheckpoint => CheckpointIsDamaged || Restore == RestoreVerdict.Rejected;
 

@@ -17,6 +17,13 @@ internal static class OtherRegion
             verdict = BudgetWords.Held(team, peer.Region);
         }
 
+        if (!Explainer.IsForGood(verdict.Reason) && peers.IsReachable(peer, now) && peer.Summary is { } summary)
+        {
+            var isAvoided = summary.Quarantine?.Excludes(shape.Team) == true && shape.Allowed.Length > 1;
+            if (isAvoided) verdict = BrokenRegionWords.StartsFail(peer.Region, summary.Quarantine!.Until!.Value);
+            if (summary.StoreTrouble is { } why) verdict = BrokenRegionWords.StoreFails(peer.Region, why);
+        }
+
         if (!Explainer.IsForGood(verdict.Reason) && peer.Summary is { IsEvacuated: true })
         {
             verdict = EvacuationWords.Held(peer.Region, peer.Summary.Nodes);

@@ -75,7 +75,8 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
                 Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities,
                 OpenQueues = summary.OpenQueues, Buddies = summary.Buddies, HeldTeams = summary.HeldTeams,
-                Rentable = summary.Rentable, Load = summary.Load } != summary
+                Rentable = summary.Rentable, Load = summary.Load, Strikes = summary.Strikes } != summary
+            || !Summary.Strikes.AsSpan().SequenceEqual(summary.Strikes.AsSpan())
             || !Summary.HeldTeams.AsSpan().SequenceEqual(summary.HeldTeams.AsSpan())
             || !Summary.OpenQueues.AsSpan().SequenceEqual(summary.OpenQueues.AsSpan())
             || !AbilitySets.AreSame(Summary, summary)

@@ -122,7 +122,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public bool NeedsDevices => !Ways.IsEmpty;
 
     /// <summary>Regions of the fleet it may run in, in the order of their names, or best first. Empty: none, so it waits and says so.</summary>
-    public ImmutableArray<RegionId> Allowed { get; }
+    public ImmutableArray<RegionId> Allowed { get; private init; }
 
     /// <summary>A region is taken only while those that stand before it in <see cref="Allowed"/> have no room.</summary>
     public bool IsOrdered { get; }
@@ -207,6 +207,10 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>The same task, which takes none of these nodes.</summary>
     public TaskShape Avoiding(ImmutableArray<NodeId> nodes) =>
         new(this, $"not {string.Join(',', nodes)}") { AvoidedNodes = AvoidedNodes.AddRange(nodes) };
+
+    /// <summary>The same task, which takes none of these regions.</summary>
+    public TaskShape Avoiding(ImmutableArray<RegionId> regions) =>
+        new(this, $"not in {string.Join(',', regions)}") { Allowed = Allowed.RemoveAll(regions.Contains) };
 
     /// <summary>The same task among its neighbours.</summary>
     public TaskShape Among(NeighbourRules neighbours) => new(Plain, neighbours);

@@ -31,9 +31,6 @@ internal sealed record WaitingTask
     /// <summary>The region of its last attempt; null after a restart of this region.</summary>
     public RegionId? RanIn { get; init; }
 
-    /// <summary>The other regions in which it has failed since it last made progress, once for each failure.</summary>
-    public ImmutableArray<RegionId> FailedIn { get; init; } = [];
-
     public DateTimeOffset NotBefore { get; init; }
 
     public AttemptEndCause? Cause { get; init; }

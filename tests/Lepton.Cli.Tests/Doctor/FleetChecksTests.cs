@@ -30,6 +30,17 @@ public sealed class FleetChecksTests
     }
 
     [Fact]
+    public async Task A_region_in_quarantine_is_not_shown_as_ready()
+    {
+        await using var server = await ApiServer.Start();
+        var region = FakeLepton.ARegion("us-east") with { QuarantinedUntil = FakeLepton.Noon, Message = "It fails." };
+        server.Lepton.Regions.Add(region);
+
+        Assert.Matches("us-east.* Quarantined", (await CliRun.Of(server, "regions")).Out);
+        Assert.Matches("warn +region +us-east is in quarantine: It fails", (await CliRun.Of(server, "doctor")).Out);
+    }
+
+    [Fact]
     public async Task Warns_of_a_region_that_does_not_check_its_database()
     {
         await using var server = await ApiServer.Start();

@@ -37,6 +37,19 @@ public sealed class FleetTests
     }
 
     [Fact]
+    public async Task Says_until_when_a_region_is_in_quarantine_and_names_no_team()
+    {
+        var summary = FakeFleet.ASummary(FakeFleet.West, FakeFleet.Noon);
+        summary = summary with { Quarantine = new(new TenantId("vision"), FakeFleet.Noon) };
+        _fleet.Answer(Address.Of(FakeFleet.West), _ => new RegionView(summary, [], []));
+
+        var region = await _fleet.Client().GetRegionAsync("eu-west");
+
+        Assert.Equal(FakeFleet.Noon, region.QuarantinedUntil);
+        Assert.StartsWith("Work of one team keeps failing", region.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Remembers_what_a_region_said_itself()
     {
         var client = _fleet.Client();

@@ -175,6 +175,7 @@ public sealed partial class AgentMachine
     private void End(HeldAttempt held, AttemptEnd end)
     {
         Unwait(held);
+        if (end.Cause != AttemptEndCause.Completed) end = end with { RanUntil = held.Pauses.Since };
         held.Pauses.End(end.EndedAt);
         if (_notice is not null) end = NoticeTimes.Mark(end, node, _spec);
         if (_isShuttingDown && end is { Cause: AttemptEndCause.Preempted, IsSpotNotice: false })

@@ -16,12 +16,22 @@ internal sealed class AgentSilence(RegionSettings settings)
     /// <summary>When the region last came back from a start, a stall or the silence of most of its nodes.</summary>
     public DateTimeOffset RegionBackAt { get; private set; }
 
+    /// <summary>The silo does not accept connections yet, so the region is still away.</summary>
+    public bool IsDeaf { get; set; }
+
     public void Begin(Moment now) => _since = RegionBackAt = now.At;
+
+    public Ack Listen(Moment now)
+    {
+        if (IsDeaf) Begin(now);
+        IsDeaf = false;
+        return Ack.Done;
+    }
 
     public void Hear(Moment now)
     {
         NoticeStall(now);
-        _since = now.At;
+        (_since, IsDeaf) = (now.At, false);
     }
 
     public void Await(DateTimeOffset until, Moment now)
@@ -33,6 +43,7 @@ internal sealed class AgentSilence(RegionSettings settings)
 
     public void Wake(Moment now)
     {
+        if (IsDeaf) Begin(now);
         NoticeStall(now);
         _wakeAt = null;
     }

@@ -34,6 +34,9 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>Number of the last beat (as this activation counts them) that listed it; 0 = none.</summary>
     public long ListedIn { get; set; }
 
+    /// <summary>The end of the last lease under which it is known to have run; null: none is known.</summary>
+    public DateTimeOffset? LeasedUntil { get; set; }
+
     /// <summary>When its process began, as its task was told; null: no beat has said so yet.</summary>
     public DateTimeOffset? StartedAt { get; set; }
 

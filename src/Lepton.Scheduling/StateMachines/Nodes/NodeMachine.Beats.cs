@@ -142,6 +142,7 @@ public sealed partial class NodeMachine
             var pace = new ReportPace(_pace.ProgressEvery(_grants.Count), _pace.ReturnWithin);
             if (live.Reporter.Observe(held, node, IsOnSpot(live), pace, now, effects)) _news.RunsChanged();
             live.Usage = held.Usage;
+            if (held is { IsPaused: false, HasExited: false }) live.LeasedUntil = now.At + settings.NodeLease;
             if (live.Run is not { Gang: null })
             {
                 live.LastSet = held.Saving?.Change ?? new SetEnd(held.Checkpoint?.Reference, now.At, WasChanged: false);

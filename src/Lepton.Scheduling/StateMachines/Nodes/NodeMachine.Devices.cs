@@ -84,7 +84,7 @@ public sealed partial class NodeMachine
     private static AttemptEnd WithUsage(LiveGrant live, AttemptEnd end)
     {
         if (end.Usage is not null || live.Grant.Devices.IsDefaultOrEmpty || end.StartedAt is not { } started || end.EndedAt < started) return end;
-        var (seconds, parts) = ((end.EndedAt - started).TotalSeconds, 0);
+        var (seconds, parts) = (Math.Max(0, (end.ChargedUntil - started).TotalSeconds), 0);
         foreach (var grant in live.Grant.Devices) parts += grant.ShareMilli;
         return end with { Usage = new AttemptUsage(seconds * parts / DeviceAsk.Whole, null, null, false) };
     }

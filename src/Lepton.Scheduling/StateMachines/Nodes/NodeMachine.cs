@@ -59,6 +59,9 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     /// <summary>A host whose store can fail calls this, and then answers <see cref="ProbeStore"/>.</summary>
     internal void ProbeStoreBeforeCharges() => _meter.ProbesStore = true;
 
+    /// <summary>A host that agents cannot reach yet calls this, and later sends <see cref="ListenerIsUp"/>.</summary>
+    internal void AwaitListener() => _silence.IsDeaf = true;
+
     public ImmutableArray<RowScan> Scans(Row? own) => [];
 
     public Row? Row => _row is null ? null : _meter.Into(_row) with
@@ -85,7 +88,11 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _meter.Restore(stored, now, effects);
         Expired.Restore(stored);
         foreach (var order in stored.Prefetches.OrEmpty()) _prefetches.Take(order, stored.Spec, now, effects);
-        foreach (var grant in stored.Grants) Add(new LiveGrant(grant, null, restored: true));
+        foreach (var grant in stored.Grants)
+        {
+            Add(new LiveGrant(grant, null, restored: true) { LeasedUntil = _meter.LastLeaseOf(grant) });
+        }
+
         if (phase == NodePhase.Lost)
         {
             // An end that was being told when the node was lost is known only to an agent that may never come back.
@@ -117,6 +124,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case DecideRepair decision: effects.Reply(call, OnDecideRepair(decision, now, effects)); break;
             case ExtendLease order: OnExtendLease(order, call, effects); break;
             case AwaitAgent order: effects.Reply(call, OnAwaitAgent(order, now)); break;
+            case ListenerIsUp: effects.Reply(call, _silence.Listen(now)); break;
             case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
             case HomeLease lease: effects.Reply(call, OnHomeLease(lease, effects)); break;
             case CutGrace order: effects.Reply(call, OnCutGrace(order, now)); break;
@@ -147,7 +155,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 // A grant that no agent got comes from a late copy of the offer, whose run was charged before.
                 if (reply is Stale { Ran: var (from, until) } && !live.NeverHandedOut && !live.Grant.EndedUnassigned)
                 {
-                    live.End = live.End with { StartedAt = from, EndedAt = until };
+                    live.End = live.End with { StartedAt = from, EndedAt = until, RanUntil = null };
                 }
 
                 OnEndTold(live, now, effects);
@@ -212,6 +220,10 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         if (end.Cause is AttemptEndCause.NodeLost or AttemptEndCause.LeaseExpired)
         {
             end = end with { LastSet = end.LastSet ?? live.LastSet };
+
+            // Without an exit, nobody has seen when the process ended.
+            var isUnseen = end is { ExitCode: null, Signal: null, RanUntil: null } && live.Grant.ReleasedAt is null;
+            if (isUnseen && live.LeasedUntil < end.EndedAt) end = end with { RanUntil = live.LeasedUntil };
         }
 
         end = NodeMeter.WithRent(live.Grant, WithUsage(live, end with { StartedAt = startedAt }));

@@ -7,7 +7,7 @@ namespace Lepton.Scheduling.StateMachines.Nodes;
 
 /// <summary>
 /// Charges what a node's attempts hold while they run. The end of an attempt corrects what was charged ahead of it, so
-/// that its charges add up to the time from its start to its end.
+/// that its charges add up to the time from its start to its end. Beyond its last lease, only its agent's word counts.
 /// </summary>
 internal sealed class NodeMeter(NodeId node, RegionSettings settings)
 {
@@ -48,6 +48,10 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         if (!row.Grants.IsEmpty || !_outbox.Unsent.IsEmpty) Plan(now.At + settings.HeartbeatEvery, effects);
     }
 
+    /// <summary>Estimates the end of a stored grant's last lease by its last charge.</summary>
+    public DateTimeOffset? LastLeaseOf(Grant stored) =>
+        settings.ChargeEvery is null ? null : (stored.ChargedUntil ?? stored.GrantedAt) + settings.NodeLease;
+
     /// <summary>Names the account of a new grant.</summary>
     public Grant Open(Grant grant, Offer offer, NodeSpec spec, Moment now, Effects effects)
     {
@@ -69,7 +73,7 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
             if (live is not { End: null, Grant: { FullRent: { } full, ChargedTo: { } account } }) continue;
             var rent = HourlyPrice.BesideDevices(full, spec, held);
             if (rent == account.Rent) continue;
-            if (!IsUnconfirmed(live)) ChargeUntil(live, live.StartedAt, now.At, spec, now);
+            ChargeRunning(live, spec, now);
             live.Grant = live.Grant with { ChargedTo = account with { Rent = rent } };
         }
     }
@@ -78,9 +82,10 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
     public static AttemptEnd WithRent(Grant grant, AttemptEnd end)
     {
         if (grant is not { FullRent: { } full, ChargedTo.Rent: { } rent }) return end;
-        if (end.StartedAt is not { } start || start >= end.EndedAt) return end;
-        var sum = grant.RentSeconds + (rent * (end.EndedAt - (grant.ChargedUntil ?? start)).TotalSeconds);
-        return end with { MeanRent = Math.Clamp((long)Math.Round(sum / (end.EndedAt - start).TotalSeconds), 0, full) };
+        var until = end.ChargedUntil;
+        if (end.StartedAt is not { } start || start >= until) return end;
+        var sum = grant.RentSeconds + (rent * (until - (grant.ChargedUntil ?? start)).TotalSeconds);
+        return end with { MeanRent = Math.Clamp((long)Math.Round(sum / (until - start).TotalSeconds), 0, full) };
     }
 
     /// <summary>Adds the egress to an attempt's end. It is stored first, so a repeated end says the same.</summary>
@@ -112,7 +117,7 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         }
 
         // An attempt that only a restored store knows has ended at an unknown time, and is charged no further.
-        if (IsUnconfirmed(live) || ChargeUntil(live, end.StartedAt, end.EndedAt, spec, now) is not { } key) return;
+        if (IsUnconfirmed(live) || ChargeUntil(live, end.StartedAt, end.ChargedUntil, spec, now) is not { } key) return;
         if (end.Usage is { BusySeconds: { } busy } usage)
         {
             var measured = new UsageAmounts
@@ -169,7 +174,7 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         foreach (var live in grants)
         {
             Plan(pace.InSlot(now.At + settings.ChargeEvery!.Value), effects);
-            if (live.End is null && !IsUnconfirmed(live)) ChargeUntil(live, live.StartedAt, now.At, spec, now);
+            if (live.End is null) ChargeRunning(live, spec, now);
         }
 
         _outbox.Send(effects);
@@ -179,6 +184,13 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
     {
         _outbox.Answered(charge);
         if (!_outbox.Unsent.IsEmpty) Plan(now.At + settings.ChargeEvery!.Value, effects);
+    }
+
+    /// <summary>An attempt that no heartbeat has listed since the restart may have died long ago.</summary>
+    private void ChargeRunning(LiveGrant live, NodeSpec? spec, Moment now)
+    {
+        if (live.ListedIn == 0) return;
+        ChargeUntil(live, live.StartedAt, live.LeasedUntil < now.At ? live.LeasedUntil.Value : now.At, spec, now);
     }
 
     private static bool IsUnconfirmed(LiveGrant live) => live is { Grant.MayBeOver: true, ListedIn: 0 };

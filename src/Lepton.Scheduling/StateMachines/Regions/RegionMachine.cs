@@ -58,6 +58,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly SilentNodes _silent;
     private readonly JobIntake _jobs;
     private readonly TaskNews _tasks;
+    private readonly NodeChanges _nodes;
     private readonly Recounting _recounting;
     private readonly NewSettings _newSettings;
     private readonly RoomOffers _offers;
@@ -108,6 +109,7 @@ public sealed class RegionMachine : IStateMachine
         _recounting = new Recounting(_books);
         _jobs = new JobIntake(_books, _orders, _pass.Gangs);
         _tasks = new TaskNews(_books, _orders, _commit, _jobs, _recounting);
+        _nodes = new NodeChanges(_books, _idle, _silent, _tasks.TakeRuns);
         var never = new Never(_books, searches.Conflicts);
         var elastic = new ElasticWords(_books, _pass);
         var verdicts = new Verdicts(_books, _fences, _pass, never);
@@ -253,6 +255,8 @@ public sealed class RegionMachine : IStateMachine
                 break;
             case PrefetchEnded ended: effects.Reply(call, _books.Prefetches.Take(ended.State, now, effects)); break;
             case StopAtSave ask: effects.Reply(call, _orders.AtSave.Take(ask, now, effects)); break;
+            case JudgeStart ask: effects.Reply(call, _books.FailedStarts.Judge(ask, now.At)); break;
+            case StoreChanged store: effects.Reply(call, _contact.Announce(store, now, effects)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskProgressed news: effects.Reply(call, ProgressReports.Take(_books, news, now, effects)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved, now, effects)); break;
@@ -263,7 +267,7 @@ public sealed class RegionMachine : IStateMachine
                 break;
             case HoldingNews news: effects.Reply(call, _held.Take(news, now, effects)); break;
             case TaskCopied copied: effects.Reply(call, _held.Take(copied, now, effects)); break;
-            case NodeChanged change: effects.Reply(call, TakeNode(change, now, effects)); break;
+            case NodeChanged change: effects.Reply(call, _nodes.Take(change, now, effects)); break;
             case StoreBehind behind: effects.Reply(call, _restarts.TakeBehind(behind, now, effects)); break;
             case ClaimList claims: effects.Reply(call, _pass.Claims.Take(claims, now, effects)); break;
             case BidList bids: effects.Reply(call, _pass.Claims.Take(bids, now, effects)); break;
@@ -374,27 +378,5 @@ public sealed class RegionMachine : IStateMachine
         if (_books.Peers.Known.Any() || _books.Buddies.Leases.Count > 0) _contact.NextBeat = now.At;
         _recounting.Begin(now);
         _agenda.PlanSoon(now, effects);
-    }
-
-    private Reply TakeNode(NodeChanged change, Moment now, Effects effects)
-    {
-        if (change.Node.Region != _self)
-        {
-            return new Refused(
-                RefusalCode.NotOwner,
-                $"Node {change.Node} is not of region {_self}.",
-                "Its agent may be configured for another region.");
-        }
-
-        var ledger = _books.Ledger;
-        var before = ledger.Revision;
-        var reply = ledger.Apply(change);
-        _books.Neighbours.FollowGrants(change);
-        _tasks.TakeRuns(change);
-        _books.Flights.Release(change);
-        _idle.Hear(change, now, effects);
-        _silent.Hear(change, now, effects);
-        if (ledger.Revision != before) _agenda.PlanSoon(now, effects);
-        return reply is Ack && ledger.Nodes.Count > RegionSize.Small ? new RegionSize(ledger.Nodes.Count) : reply;
     }
 }

@@ -51,6 +51,12 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         }
 
         if (end.IsFollower) return new(TaskPhase.Pending, row.Retries, now, Say(row, end));
+        if (end.IsRegionFault)
+        {
+            var free = $"Such work fails in {row.Current!.Region} and runs elsewhere, so this uses no retry.";
+            return new(TaskPhase.Pending, row.Retries, now, Then(Say(row, end), free));
+        }
+
         if (end.IsRequeue && row.Run?.Template is { MaxRequeues: var most } task && !(task.Deadline <= now))
         {
             var (count, text) = (row.Requeues + 1, Say(row, end));

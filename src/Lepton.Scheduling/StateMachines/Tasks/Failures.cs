@@ -8,6 +8,13 @@ internal static class Failures
     /// <summary>Time-outs expire at the thaw, but a collective library may take a minute to abort.</summary>
     public static readonly TimeSpan AfterThaw = TimeSpan.FromMinutes(2);
 
+    /// <summary>A program that fails later than this has started well.</summary>
+    private static readonly TimeSpan s_start = TimeSpan.FromSeconds(30);
+
+    public static bool IsFailedStart(this AttemptEnd end) => !(end.RunTime >= s_start)
+        && end is { Cause: AttemptEndCause.ExitNonZero or AttemptEndCause.Internal, IsFollower: false }
+        && end is { IsRequeue: false, CheckpointIsDamaged: false, CheckpointRef: null, Progress: null };
+
     public static bool IsFailure(this AttemptEnd end) => end.IsMachineFailure() || end.IsProgramFailure();
 
     public static bool IsMachineFailure(this AttemptEnd end) => !end.IsOutage

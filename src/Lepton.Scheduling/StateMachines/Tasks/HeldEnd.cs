@@ -3,10 +3,16 @@ using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Tasks;
 
-/// <summary>Holds back the end of a gang member until its job has decided which member failed first.</summary>
+/// <summary>
+/// Holds back the end of a gang member until its job has decided which member failed first, and a failed start of
+/// another task until its region has decided who is at fault.
+/// </summary>
 /// <remarks>Nothing is stored: the node repeats the end and keeps the grant until it gets an answer.</remarks>
 internal sealed class HeldEnd(RegionSettings settings)
 {
+    /// <summary>A task gets no more free attempts than this for the faults of regions.</summary>
+    private const int RegionFaults = 8;
+
     private CallId _reporter = CallId.Nobody;
     private CallId _job = CallId.Nobody;
 
@@ -20,6 +26,13 @@ internal sealed class HeldEnd(RegionSettings settings)
             && end.Cause is AttemptEndCause.Preempted or AttemptEndCause.NotStarted;
         return end.IsFailure() || (isPlainStop && row.Current!.IsStoppedForFailure);
     }
+
+    /// <summary>A spec that rules out a retry after this cause gets no free attempt either.</summary>
+    public static bool MayBeRegionFault(TaskRow row, AttemptEnded ended) =>
+        row is { Run: { Gang: null, Template.Retry: var retry }, CancelAsked: false, StoppedEarly: null }
+        && ended.Node is not null && ended.End.IsFailedStart()
+        && (retry.Renews || (retry.Max > 0 && retry.Covers(ended.End.Cause)))
+        && row.Attempts.Count(attempt => attempt.End?.IsRegionFault == true) < RegionFaults;
 
     /// <summary>The end that a member stores under a verdict.</summary>
     public static AttemptEnd Judged(AttemptEnd end, int index, GangVerdict verdict)
@@ -43,10 +56,19 @@ internal sealed class HeldEnd(RegionSettings settings)
         return end with { IsFollower = true, Cause = cause, Message = verdict.Why, LogQuote = null };
     }
 
-    public void Hold(AttemptEnded ended, GangRun gang, CallId call, Effects effects)
+    public void Hold(AttemptEnded ended, GangRun? gang, CallId call, Effects effects)
     {
-        var job = Address.Of(ended.Attempt.Task.Job);
-        if (Report is null) effects.Send(job, new JudgeGang(ended.Attempt, gang), SendMode.UntilAnswered);
+        var (attempt, job) = (ended.Attempt, ended.Attempt.Task.Job);
+        if (Report is null && gang is not null)
+        {
+            effects.Send(Address.Of(job), new JudgeGang(attempt, gang), SendMode.UntilAnswered);
+        }
+        else if (Report is null)
+        {
+            var ask = new JudgeStart(attempt, ended.Node!.Value, ended.End.RunTime ?? TimeSpan.Zero);
+            effects.Send(Address.Of(job.Owner), ask, SendMode.UntilAnswered);
+        }
+
         effects.Reply(_reporter, new Busy(settings.ResendFirst));
         (Report, _reporter) = (Report ?? ended, call);
     }
@@ -75,7 +97,7 @@ internal sealed class HeldEnd(RegionSettings settings)
     /// <summary>The attempt has ended, with or without a verdict.</summary>
     public void Close(TaskRow row, Effects effects)
     {
-        effects.Drop(static (_, message) => message is JudgeGang);
+        effects.Drop(static (_, message) => message is JudgeGang or JudgeStart);
         effects.Reply(Release(), new Busy(settings.ResendFirst));
         TellJob(row, effects);
     }

@@ -23,8 +23,17 @@ internal static class SecondEnds
     public static Stale Refusal(AttemptEnded ended, AttemptEnd first, int newest) =>
         new("attempt", ended.Attempt.Number, newest)
         {
-            Ran = first.StartedAt is { } from && IsOfLostAgent(ended.End) ? (from, first.EndedAt) : null,
+            Ran = first.StartedAt is { } from && IsOfLostAgent(ended.End) ? (from, first.ChargedUntil) : null,
         };
+
+    /// <summary>Gives an attempt that was given up the times that its node has charged. Null if it has them.</summary>
+    public static AttemptRecord? WithCharges(AttemptRecord run, AttemptEnded ended) =>
+        run.End is { Cause: AttemptEndCause.LeaseExpired } first && ended.End is { StartedAt: { } from } real
+        && (first.StartedAt is null || real.Cause == AttemptEndCause.Completed)
+        && ended.Node is { } node && node.Region == run.Region && node == (run.Node ?? node)
+        && run.RanUntil != real.ChargedUntil
+            ? run with { StartedAt = from, RanUntil = real.ChargedUntil }
+            : null;
 
     /// <summary>A node makes up such an end when its agent cannot tell it the real one.</summary>
     public static bool IsOfLostAgent(AttemptEnd end) =>

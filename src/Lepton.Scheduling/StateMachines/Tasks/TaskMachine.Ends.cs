@@ -35,6 +35,7 @@ public sealed partial class TaskMachine
         }
 
         if (_row is { } && ended.End.IsNodeFault) ended = ended with { End = NodeFaultLimit.Apply(_row, ended.End) };
+        if (_row?.Phase.IsTerminal() == false) CorrectCharges(ended, effects);
         if (_row is null && ended.Node?.Region != self)
         {
             OnUnknownEnd(ended, call, effects);
@@ -54,9 +55,10 @@ public sealed partial class TaskMachine
         {
             NotLive(call, ended.Attempt.Number, ended.Node?.Region, effects);
         }
-        else if (IsLive && (_heldEnd?.Report is not null || HeldEnd.IsNeeded(_row, ended.End)))
+        else if (IsLive && (_heldEnd?.Report is not null || HeldEnd.IsNeeded(_row, ended.End)
+            || (_judgesStart && HeldEnd.MayBeRegionFault(_row, ended))))
         {
-            (_heldEnd ??= new(settings)).Hold(ended, _row.Run!.Gang!, call, effects);
+            (_heldEnd ??= new(settings)).Hold(ended, _row.Run!.Gang, call, effects);
             _heldEnd.TellJob(WithEnd(_heldEnd.Report!), effects);
             _live = TaskPhase.Stopping;
         }
@@ -71,6 +73,19 @@ public sealed partial class TaskMachine
             var isRepeat = IsSame(current.End!, ended.End);
             WhenTold(call, isRepeat ? Ack.Done : SecondEnds.Refusal(ended, current.End!, current.Number), effects);
         }
+    }
+
+    /// <summary>The late end of an attempt that was given up changes no outcome, but it corrects the cost.</summary>
+    private void CorrectCharges(AttemptEnded ended, Effects effects)
+    {
+        if (_row!.Attempts.FirstOrDefault(one => one.Number == ended.Attempt.Number) is not { } run) return;
+        if (SecondEnds.WithCharges(run, ended) is not { } corrected) return;
+        _row = _row with
+        {
+            Attempts = _row.Attempts.Replace(run, corrected),
+            SpentUsdMicros = _row.SpentUsdMicros - CostOf(run) + CostOf(corrected),
+        };
+        effects.Save();
     }
 
     /// <summary>The end of that attempt, if a newer one has followed it.</summary>
@@ -94,6 +109,13 @@ public sealed partial class TaskMachine
         if (_heldEnd?.Report is not { } ended || ended.Attempt != asked.Attempt) return;
         if (verdict is not null) ended = ended with { End = HeldEnd.Judged(ended.End, task.Index, verdict) };
         Accept(ended, verdict, _heldEnd.Release(), now, effects);
+    }
+
+    private void OnVerdict(JudgeStart asked, bool isRegionFault, Moment now, Effects effects)
+    {
+        if (_heldEnd?.Report is not { } ended || ended.Attempt != asked.Attempt) return;
+        if (isRegionFault) ended = ended with { End = ended.End with { IsRegionFault = true } };
+        Accept(ended, null, _heldEnd.Release(), now, effects);
     }
 
     private void Accept(AttemptEnded ended, GangVerdict? verdict, CallId call, Moment now, Effects effects)
@@ -131,7 +153,7 @@ public sealed partial class TaskMachine
         // The end carries the cost, and a task that has ended must owe nothing.
         if (_row!.Current is { RecordsStart: true }) effects.Drop(static (_, message) => message is TaskRuns);
         _gate.Close(effects);
-        if (row.Run?.Gang is null) end = end with { Restore = RestoreFailures.Judge(row, end) };
+        if (row.Run?.Gang is null && !end.IsRegionFault) end = end with { Restore = RestoreFailures.Judge(row, end) };
         var metrics = MetricValue.Merged(row.Metrics, end.Metrics);
         var kept = end with { Artifacts = end.Artifacts.OrEmpty(), Metrics = metrics };
         if (end.Cause == AttemptEndCause.Completed && row is { AwaitsGang: false, CancelAsked: false }
@@ -188,6 +210,8 @@ public sealed partial class TaskMachine
             RaisedMemory = _row.RaisedMemory,
             SentBackFor = end.SentBackFor,
             IsFollower = end.IsFollower,
+            IsFailedStart = end.IsFailedStart(),
+            IsRegionFault = end.IsRegionFault,
             ReplicasFillCache = end.ReplicasFillCache,
             HasProgressed = ended.RenewedFor != row.RenewedFor,
             Restart = verdict?.Restart,
@@ -283,5 +307,5 @@ public sealed partial class TaskMachine
         && a.EndedAt == b.EndedAt && a.ExitCode == b.ExitCode && a.Signal == b.Signal;
 
     private static double CostOf(AttemptRecord ended) =>
-        ended.HourlyUsdMicros * Math.Max(0, (ended.End!.EndedAt - ended.ChargedFrom)?.TotalHours ?? 0);
+        ended.HourlyUsdMicros * Math.Max(0, (ended.ChargedUntil - ended.ChargedFrom)?.TotalHours ?? 0);
 }

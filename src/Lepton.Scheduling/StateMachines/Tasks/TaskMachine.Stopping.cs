@@ -183,7 +183,8 @@ public sealed partial class TaskMachine
             AttemptEndCause.LeaseExpired,
             $"Region {lost.Silent} has been silent for {settings.DelegationTakeBack.TotalSeconds:0} s; attempt {_row.Attempt} was taken back.",
             now.At);
-        EndAttempt(end with { IsOutage = true }, null, null, SendMode.Owed, now, effects);
+        end = end with { IsOutage = true, RanUntil = lost.HeardAt + settings.NodeLease };
+        EndAttempt(end, null, null, SendMode.Owed, now, effects);
     }
 
     /// <summary>

@@ -31,6 +31,9 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
     private bool _force;
 
+    /// <summary>See <see cref="Dispatch.JudgesStart"/>. It is not stored.</summary>
+    private bool _judgesStart;
+
     /// <summary>The newest message about the live attempt's start and progress. Never stored.</summary>
     private AttemptStarted? _heard;
     private Allocation? _on;
@@ -107,6 +110,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case KeepFiles: _row = _copies.Take(_row!, reply, effects); break;
             case DescribeJob: OnJobDescribed(reply, effects); break;
             case JudgeGang asked: OnVerdict(asked, reply as GangVerdict, now, effects); break;
+            case JudgeStart asked: OnVerdict(asked, reply is RegionAtFault, now, effects); break;
             case GangReady ready: _gate.Opened(ready, reply, _row?.Attempt ?? 0, effects); break;
             default: break;         // stops and news: that they arrived is all there is to know
         }
@@ -175,7 +179,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             CopiedCheckpoints = CheckpointCopies.Before(order.Run, row.CopiedCheckpoints),
         };
         (_live, _placed, _restored, _force, _stopWhy) = (TaskPhase.Leased, false, false, false, null);
-        (_isStoppedBySpot, _heard, _on, _grantedAt) = (false, null, null, null);
+        (_isStoppedBySpot, _heard, _on, _grantedAt, _judgesStart) = (false, null, null, null, order.JudgesStart);
         _gate.Close(effects);
         effects.Drop(static (_, message) => message is TaskWaits);      // it is being placed: the region knows
         effects.Save();

@@ -33,6 +33,21 @@ public sealed class AgentOutageTests
         Assert.Equal(new ResumeAttempt(Some.Attempt(), s_hour), Assert.Single(Orders()));
     }
 
+    [Theory]
+    [InlineData(false, 15)]
+    [InlineData(true, 3615)]
+    public void A_pause_is_charged_only_if_the_attempt_continues(bool resumes, int seconds)
+    {
+        RunAndPause();
+        Pass(s_hour);
+        if (resumes) Beat(reply => reply with { Resume = [Some.Attempt()] });
+
+        _agent.Ended(Some.Attempt(), Some.End(AttemptEndCause.Superseded) with { EndedAt = _now }, Now, _fx);
+
+        var end = Assert.Single(_agent.NextBeat(Now).Attempts).End!;
+        Assert.Equal(MachineHarness.Start.AddSeconds(seconds), end.ChargedUntil);
+    }
+
     [Fact]
     public void A_reply_that_comes_after_its_lease_resumes_nothing()
     {

@@ -215,7 +215,8 @@ public sealed class RegionPeersTests
         region.Pass(TimeSpan.FromSeconds(3));
 
         var lost = region.Waiting<DelegationLost>();
-        Assert.Equal(new DelegationLost(Some.Task(), Some.West), lost with { DecidedAt = null });
+        var expected = new DelegationLost(Some.Task(), Some.West) { HeardAt = MachineHarness.Start };
+        Assert.Equal(expected, lost with { DecidedAt = null });
     }
 
     [Fact]

@@ -44,14 +44,14 @@ internal sealed class RefusalBook(RegionId self, RegionSettings settings, PeerBo
         return [.. standing.Select(refusal => refusal.Region)];
     }
 
-    /// <summary>The regions that lack a queue, keep it for other teams, hold the team or are evacuated.</summary>
-    public ImmutableArray<RegionId> ClosedTo(string queue, TenantId team)
+    /// <summary>The regions that lack a queue, keep it for other teams, hold the team or take no work.</summary>
+    public ImmutableArray<RegionId> ClosedTo(string? queue, TenantId team)
     {
         var closed = ImmutableArray<RegionId>.Empty;
         foreach (var peer in _peers.Fleet)
         {
-            if (OpenQueueList.Refuses(peer.Summary, queue, team) || peer.HoldOf(team) is not null
-                || peer.Summary is { IsEvacuated: true })
+            if ((queue is not null && OpenQueueList.Refuses(peer.Summary, queue, team)) || peer.HoldOf(team) is not null
+                || peer.Summary is { IsEvacuated: true } or { StoreTrouble: not null })
             {
                 closed = closed.Add(peer.Region);
             }

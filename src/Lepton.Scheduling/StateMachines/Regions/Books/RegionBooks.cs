@@ -39,6 +39,7 @@ internal sealed class RegionBooks
         Setups = new SetupFailures(self, Ledger, Peers);
         var flights = new Dictionary<TaskId, Flight>();
         (Failures, BadNodes) = (new FailureBook(this), new BadNodes(this));
+        (FailedStarts, BadRegions) = (new FailedStarts(this), new BadRegions(this));
         Neighbours = new NeighbourBook(self, Ledger, Queue, flights, BadNodes);
         Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours);
         Holds = new HoldBook(this);
@@ -135,6 +136,10 @@ internal sealed class RegionBooks
     public FailureBook Failures { get; }
 
     public BadNodes BadNodes { get; }
+
+    public FailedStarts FailedStarts { get; }
+
+    public BadRegions BadRegions { get; }
 
     public RegionPicker Picker { get; }
 

@@ -159,7 +159,10 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
         foreach (var flight in flights.OrderBy(flight => flight.Task))
         {
             flight.TakenBack = true;
-            var order = new DelegationLost(flight.Task, flight.Region) { DecidedAt = decidedAt };
+            var order = new DelegationLost(flight.Task, flight.Region)
+            {
+                DecidedAt = decidedAt, HeardAt = _buddies.SilentSince(flight.Region, now),
+            };
             effects.Send(Address.Of(flight.Task), order, SendMode.UntilAnswered);
         }
 

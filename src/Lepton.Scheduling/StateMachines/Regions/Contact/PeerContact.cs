@@ -26,6 +26,16 @@ internal sealed class PeerContact(
 
     public void BeatSoon(Moment now) => NextBeat = NextBeat is null ? null : now.At;
 
+    /// <summary>Other regions learn at once that the store fails, or works again.</summary>
+    public Ack Announce(StoreChanged store, Moment now, Effects effects)
+    {
+        books.BadRegions.StoreTrouble = store.Trouble;
+        _peers.Freed();
+        BeatSoon(now);
+        _agenda.PlanSoon(now, effects);
+        return Ack.Done;
+    }
+
     public void Beat(Moment now, Effects effects)
     {
         NextBeat = now.At + _settings.RegionBeatEvery;
@@ -172,7 +182,10 @@ internal sealed class PeerContact(
         foreach (var flight in flights)
         {
             flight.TakenBack = true;
-            var lost = new DelegationLost(flight.Task, silent) { DecidedAt = now.At };
+            var lost = new DelegationLost(flight.Task, silent)
+            {
+                DecidedAt = now.At, HeardAt = books.Buddies.SilentSince(silent, now),
+            };
             effects.Send(Address.Of(flight.Task), lost, SendMode.UntilAnswered);
         }
     }

@@ -18,13 +18,13 @@ internal sealed class Quarantines(RegionBooks books, RepairDrains limit)
     private readonly StrikeBook _strikes = books.Failures.Strikes;
     private List<NodeEntry> _marked = [];
 
-    /// <summary>When the next quarantine ends.</summary>
+    /// <summary>When the next quarantine ends, or evidence is due.</summary>
     public DateTimeOffset? Next { get; private set; }
 
     /// <remarks>Cost: O(strikes), and O(devices) while a node is due for quarantine.</remarks>
     public void Follow(Moment now, Effects effects)
     {
-        Next = null;
+        FollowRegion(now, effects);
         if (_strikes.All.IsEmpty && _marked.Count == 0) return;
         Expire(now, effects);
         var struck = _strikes.All.GroupBy(one => one.Node).Select(Judge).OfType<Struck>()
@@ -39,6 +39,14 @@ internal sealed class Quarantines(RegionBooks books, RepairDrains limit)
 
         _marked = marked;
         foreach (var one in struck) Apply(one, heldUp.GetValueOrDefault(one.Node), now, effects);
+    }
+
+    private void FollowRegion(Moment now, Effects effects)
+    {
+        var (strikes, before) = (_strikes.All, books.BadRegions.QuarantineOf(books.Self));
+        Next = books.BadRegions.Follow(now.At);
+        if (_strikes.All != strikes) effects.Save();
+        if (books.BadRegions.QuarantineOf(books.Self) != before) books.Peers.Freed();
     }
 
     /// <summary>A node that a person or a repair has taken out starts anew.</summary>

@@ -21,6 +21,7 @@ internal static class StartGates
         new BuddySyncGate(),
         new LostHomeGate(),
         new EvacuationGate(),
+        new BrokenRegionGate(),
         new TeamBudgetGate(),
         new QuotaGate(),
         new ReservedQuotaGate(),

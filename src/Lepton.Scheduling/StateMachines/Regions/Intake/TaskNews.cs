@@ -133,7 +133,6 @@ internal sealed class TaskNews(
             Checkpoint = waits.Checkpoint ?? flight?.Checkpoint,
             Refusals = refusals,
             RanIn = flight?.Region,
-            FailedIn = _books.BadNodes.FailedIn(flight, waits),
             Setups = waits.Setups,
             FetchedOn = waits.Cause == AttemptEndCause.SetUp ? waits.Node : null,
             MovesLeft = movesLeft,
@@ -256,6 +255,7 @@ internal sealed class TaskNews(
     private void Succeeded(Flight flight, Moment now, Effects effects)
     {
         var before = _books.Failures.Strikes.All;
+        if (!flight.HasSucceeded && _books.BadRegions.QuarantineOf(_self) is not null) _agenda.PlanSoon(now, effects);
         _books.Failures.Succeeded(flight, now.At);
         if (_books.Failures.Strikes.All == before) return;
         effects.Save();

@@ -57,6 +57,11 @@ internal sealed class RoomOffers(
             return new Refused(RefusalCode.LimitReached, gate.Refusal(books, plain));
         }
 
+        if (books.BadRegions.QuarantineOf(_self)?.Excludes(run.Tenant) == true)
+        {
+            return new Refused(RefusalCode.LimitReached, $"Region {_self} is in quarantine.");
+        }
+
         if (ask.Replaces is { } task && books.Flights.Find(task) is { Amounts: not null } leaving)
         {
             return InPlaceOf(books.MembersOf(leaving), ask, plain, queue, until + leaving.Grace, now, effects);

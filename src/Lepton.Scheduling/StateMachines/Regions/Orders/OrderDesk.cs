@@ -358,6 +358,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Devices = choice.Devices.OrEmpty(),
             ExpectedRun = isSetup ? null : RunTimes.OfClass(estimate)?.Median ?? run.Template.ExpectedRun,
             Foretold = isSetup ? null : books.Foretold.Take(task),
+            JudgesStart = books.FailedStarts.Judges(flight),
         };
         order = HourlyPrice.Priced(order, choice, shape, books.Settings, hasBudget: job?.Spending is not null);
         effects.Send(Address.Of(task, _self), order, SendMode.UntilAnswered);

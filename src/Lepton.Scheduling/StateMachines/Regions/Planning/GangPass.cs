@@ -200,7 +200,7 @@ internal sealed class GangPass(
         };
         if (_members[0].Before is { } waited) asker = asker with { Since = waited.QueuedAt };
         using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
-        foreach (var member in _members) _closed = books.BadNodes.Avoid(_closed, member.Before, _least);
+        _closed = books.BadRegions.Avoid(_closed, shape, job.Job, _least);
         var refusers = RefusersOfMembers(now);
         var auction = auctions.Begin(shape, asker, _members.Count, refusers, now, effects);
         if (auction.Waits) return false;

@@ -293,7 +293,7 @@ internal sealed class QueuePass
         using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
         var refusers = _refusals.Of(task, now);
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
-        refusers = _books.BadNodes.Avoid(refusers, task, 1);
+        refusers = _books.BadRegions.Avoid(refusers, shape, task.Task.Job, 1);
         _auction = _claims.Auctions.Begin(shape, asker, 1, refusers, now, effects);
         var room = _setups.Prepare(shape, asker);
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
@@ -335,7 +335,7 @@ internal sealed class QueuePass
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
         using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
-        var closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
+        var closed = _books.BadRegions.Avoid(_refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), shape, job.Job, 1);
         _auction = _claims.Auctions.Begin(shape, asker, 1, closed, now, effects);
         var room = _setups.Prepare(shape, asker);
         var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);

@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
-using Lepton.Scheduling.Queueing;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books.Failures;
 
-/// <summary>Keeps work away from the nodes on which it has failed, and long gangs from repaired nodes.</summary>
+/// <summary>Keeps work away from where it has failed, and long gangs from repaired nodes.</summary>
 internal sealed class BadNodes(RegionBooks books)
 {
     /// <summary>A gang that is known to be shorter takes any node.</summary>
@@ -22,14 +21,21 @@ internal sealed class BadNodes(RegionBooks books)
     {
         var isKnown = index is not null || template.IsGang || template.Replica is not null;
         if (!isKnown) return shape;
-        var failures = FailuresOf(WorkKey.Of(shape.Team, job, template, index), template);
+        var work = WorkKey.Of(shape.Team, job, template, index);
+        if (ExcludedRegions(work, shape, template) is var (regions, end))
+        {
+            books.Agenda.WakeFor(end);
+            shape = shape.Avoiding(regions);
+        }
+
+        var failures = FailuresOf(work, template);
         var isLong = template.IsGang && !((template.ExpectedRun ?? template.TimeLimit) < s_long);
         var repairedSince = isLong ? RepairedSince() : null;
         if (failures.IsEmpty && repairedSince is null) return shape;
         shape = shape.With(new NodeRisk([.. failures.Select(one => one.Node).Order()], repairedSince));
         if (Excluded(failures) is not var (nodes, until)) return shape;
         var elsewhere = shape.Avoiding(nodes);
-        if (!CouldRun(elsewhere, template)) return shape;
+        if (!CouldRun(elsewhere, job, template, work)) return shape;
         books.Agenda.WakeFor(until);
         return elsewhere;
     }
@@ -37,56 +43,52 @@ internal sealed class BadNodes(RegionBooks books)
     /// <summary>Whether a gang that restarts should give up this node. It does so only for one that is free.</summary>
     public bool Avoids(Flight member, NodeEntry node)
     {
-        var failures = FailuresOf(WorkKey.Of(member.Tenant, member.Task.Job, member.Template, null), member.Template);
+        var work = WorkKey.Of(member.Tenant, member.Task.Job, member.Template, null);
+        if (ExcludedRegions(work, member.Shape, member.Template)?.Regions.Contains(books.Self) == true) return true;
+        var failures = FailuresOf(work, member.Template);
         return IsBad(node) && books.Ledger.Nodes.Any(other => !IsBad(other) && Placer.Takes(member.Shape, other));
 
         bool IsBad(NodeEntry one) => NodeRisk.IsDoubted(one, member.Tenant) || failures.Any(on => on.Node == one.Id);
     }
 
-    /// <summary>The other regions in which a task has failed, with the attempt that has just ended.</summary>
-    public ImmutableArray<RegionId> FailedIn(Flight? flight, TaskWaits waits)
-    {
-        if (flight is null || books.Settings.HasNoClaims) return [];
-        var before = waits.HasProgressed ? [] : flight.Before?.FailedIn ?? [];
-        var failure = NodeFailure.Of(waits.Cause, flight.Template, default, _now);
-        if (flight.Region == books.Self || failure is not { IsEvidence: true }) return before;
-
-        // A failure counts twice if the region has no other node, or the task has only one more attempt.
-        var isLast = failure.After(waits.Retries, flight.Template.Retry).LeavesOneAttempt
-            || (flight.Gang is null && books.Peers.Find(flight.Region)?.Summary?.ReadyNodes <= 1);
-        return [.. before.TakeLast(14), .. Enumerable.Repeat(flight.Region, isLast ? 2 : 1)];
-    }
-
-    /// <summary>Adds the regions in which a task has failed twice, if another region can take it now.</summary>
-    public ImmutableArray<RegionId> Avoid(ImmutableArray<RegionId> closed, WaitingTask? task, int members)
-    {
-        if (task is not { FailedIn.Length: > 1, Refusals.IsEmpty: true }) return closed;
-
-        // A summary may show capacity that the task cannot use, so the preference ends.
-        var until = (task.NotBefore > task.QueuedAt ? task.NotBefore : task.QueuedAt) + books.Settings.NodeLease;
-        if (_now >= until) return closed;
-        books.Agenda.WakeFor(until);
-        var all = closed.AddRange(task.FailedIn.CountBy(one => one).Where(one => one.Value > 1).Select(one => one.Key));
-        return books.Picker.PickElsewhere(task.Shape, members, all, _now) is null ? closed : all;
-    }
-
-    /// <summary>Says why a waiting task does not return to a node; null if it would.</summary>
+    /// <summary>Says why a waiting task does not return to a node or region; null if it would.</summary>
     public string? Explain(TaskId task)
     {
         if (books.Failures.IsEmpty || books.Neighbours.ResidentOf(task) is not { } who) return null;
-        var failures = FailuresOf(WorkKey.Of(who.Tenant, task.Job, who.Template, task.Index), who.Template);
-        return Excluded(failures) is var (nodes, until)
+        var work = WorkKey.Of(who.Tenant, task.Job, who.Template, task.Index);
+        if (books.Queue.Find(task) is { } waiting
+            && ExcludedRegions(work, waiting.Shape, who.Template) is var (regions, end))
+        {
+            return $"it has failed in {string.Join(", ", regions)}, "
+                + $"so it waits for another region until {Explaining.Wording.Time(end)}";
+        }
+
+        return Excluded(FailuresOf(work, who.Template)) is var (nodes, until)
             && books.Neighbours.PendingShape(task)?.AvoidedNodes.Contains(nodes[0]) == true
                 ? $"it has failed on {string.Join(", ", nodes)}, "
                     + $"so it waits for another node until {Explaining.Wording.Time(until)}"
                 : null;
     }
 
+    /// <summary>Whether ready nodes of this region could hold so many tasks once they are empty.</summary>
+    public bool CouldRunHere(TaskShape shape, int members, int mostOnNode)
+    {
+        var places = 0L;
+        foreach (var node in books.Ledger.NodeSpan)
+        {
+            if (node.Phase != NodePhase.Ready || node.Quarantine?.Excludes(shape.Team) == true) continue;
+            if (NodeFit.CouldEverFit(shape, node)) places += Math.Min(mostOnNode, NodeFit.MostOn(shape, node));
+            if (places >= members) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>A gang restarts in place after one failure on a node, unless that leaves it one attempt.</summary>
     private ImmutableArray<NodeFailure> FailuresOf(WorkKey work, TaskTemplate template)
     {
         if (books.Failures.Of(work) is not [_, ..] all) return [];
-        all = all.RemoveAll(one => _now - one.At >= StrikeBook.KeptFor);
+        all = all.RemoveAll(one => _now - one.At >= StrikeBook.KeptFor || one.Node.Region != books.Self);
         return !template.IsGang || template.Replica is not null
             ? all
             : all.RemoveAll(one => !one.LeavesOneAttempt && all.Count(other => other.Node == one.Node) == 1);
@@ -106,19 +108,61 @@ internal sealed class BadNodes(RegionBooks books)
         return nodes.ToImmutableArray() is [_, ..] some ? (some, until) : null;
     }
 
-    /// <summary>Whether ready nodes could hold the work once they are empty, or another region takes it now.</summary>
-    private bool CouldRun(TaskShape shape, TaskTemplate template)
+    /// <summary>The same for regions, as long as another one could run the work.</summary>
+    private (ImmutableArray<RegionId> Regions, DateTimeOffset Until)? ExcludedRegions(
+        WorkKey work, TaskShape shape, TaskTemplate template)
+    {
+        if (!books.BadRegions.IsOn || shape.Allowed.Length < 2 || work.Job is not { } job) return null;
+
+        // This region knows its own nodes, so only failures at the start speak against it as a whole.
+        var open = books.Failures.Of(work)
+            .RemoveAll(one => !one.IsEvidence || (one.Node.Region == books.Self && !one.IsFailedStart));
+        if (open.IsEmpty) return null;
+        var periods = 1 << Math.Max(0, open.Count(one => one.IsRegionFault) - 1);
+        var until = open.Max(one => one.At) + (books.Settings.AvoidBadNodeFor * periods);
+        if (until <= _now) return null;
+        var members = Math.Max(1, template.GangLeast);
+        ImmutableArray<RegionId> regions = [.. open.GroupBy(one => one.Node.Region).Where(IsBad).Select(on => on.Key)];
+        if (regions.IsEmpty) return null;
+        return books.BadRegions.CouldRunOutside(regions.AddRange(Refusers(job, work.Index)), shape, job, members)
+            ? (regions, until)
+            : null;
+
+        bool IsBad(IGrouping<RegionId, NodeFailure> failures)
+        {
+            var (count, isLast) = (failures.Count(), open.Any(one => one.LeavesOneAttempt));
+            if (failures.Any(one => one.IsRegionFault)) return true;
+            if (failures.Key != books.Self)
+            {
+                var hasOneNode = books.Peers.Find(failures.Key)?.Summary?.ReadyNodes <= 1;
+                return count > 1 || isLast || (hasOneNode && !template.IsGang);
+            }
+
+            // Work leaves early only for capacity that is free.
+            var others = open.Select(one => one.Node.Region).ToImmutableArray();
+            return (count > 1 && isLast)
+                || ((count > 1 || isLast) && books.Picker.PickElsewhere(shape, members, others, _now) is not null);
+        }
+    }
+
+    /// <summary>A summary may show capacity that the work cannot use. The region then sends it back.</summary>
+    private ImmutableArray<RegionId> Refusers(JobId job, int? index)
+    {
+        var task = index is { } own
+            ? books.Queue.Find(new TaskId(job, own))
+            : books.Queue.Find(job)?.Line?.Again.Values.FirstOrDefault(member => !member.Refusals.IsEmpty);
+        return [.. (task?.Refusals ?? []).Where(refusal => refusal.Until > _now).Select(refusal => refusal.Region)];
+    }
+
+    /// <summary>Whether ready nodes here, or another region, could hold the work once they are empty.</summary>
+    private bool CouldRun(TaskShape shape, JobId job, TaskTemplate template, WorkKey work)
     {
         var members = Math.Max(1, template.GangLeast);
-        var (places, mostOnNode) = (0L, Neighbourhood.HasRules(template) ? 1 : members);
-        foreach (var node in books.Ledger.NodeSpan)
-        {
-            if (node.Phase != NodePhase.Ready || node.Quarantine?.Excludes(shape.Team) == true) continue;
-            if (NodeFit.CouldEverFit(shape, node)) places += Math.Min(mostOnNode, NodeFit.MostOn(shape, node));
-            if (places >= members) return true;
-        }
-
-        return books.Picker.PickElsewhere(shape, members, [], _now) is not null;
+        if (CouldRunHere(shape, members, Neighbourhood.HasRules(template) ? 1 : members)) return true;
+        if (books.Picker.PickElsewhere(shape, members, [], _now) is not null) return true;
+        var tried = books.Failures.Of(work).Where(one => one.IsEvidence).Select(one => one.Node.Region);
+        return books.BadRegions.IsOn
+            && books.BadRegions.CouldRunOutside([.. tried, .. Refusers(job, work.Index)], shape, job, members);
     }
 
     /// <summary>The time is rounded to hours, so that equal gangs keep equal shapes.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books.Failures;
 
@@ -21,9 +22,11 @@ internal sealed class FailureBook(RegionBooks books)
     /// <summary>An attempt has ended, and its task waits for the next one.</summary>
     public void Retried(Flight flight, TaskWaits waits, DateTimeOffset now)
     {
-        if (FailureOf(flight, waits.Cause, now) is not { } failure) return;
+        var node = flight.Region == books.Self ? flight.Node : waits.Node ?? flight.Node ?? new(flight.Region, "");
+        if (FailureOf(flight, node, waits.Cause, now) is not { } failure) return;
         var work = KeyOf(flight);
         if (waits.HasProgressed && _failures.ContainsKey(work)) Overcome(work);
+        failure = failure with { IsFailedStart = waits.IsFailedStart, IsRegionFault = waits.IsRegionFault };
         Add(work, failure.After(waits.Retries, flight.Template.Retry));
     }
 
@@ -34,7 +37,7 @@ internal sealed class FailureBook(RegionBooks books)
 
         // Only the owner of a guest gang knows which member failed first. Here the first report counts.
         if (flight.Broken && flight.Task.Owner != books.Self) return;
-        if (FailureOf(flight, cause, now) is not { } failure) return;
+        if (FailureOf(flight, flight.Node, cause, now) is not { } failure) return;
         var work = KeyOf(flight);
         if (flight.Task.Owner == books.Self && work.Index is not null)
         {
@@ -44,16 +47,17 @@ internal sealed class FailureBook(RegionBooks books)
             work = work with { Index = null };
         }
 
-        Add(work, failure);
+        if (flight.Region == books.Self) Add(work, failure);
     }
 
     /// <summary>An attempt has completed or kept a second checkpoint, or a replica serves steadily.</summary>
     /// <remarks>One checkpoint proves nothing, as a broken program may save before it crashes.</remarks>
     public void Succeeded(Flight flight, DateTimeOffset now)
     {
-        if (flight is not { IsSetup: false, HasSucceeded: false, Node: { } node }) return;
+        if (flight is not { IsSetup: false, HasSucceeded: false }) return;
         flight.HasSucceeded = true;
-        if (!IsEmpty || !Strikes.All.IsEmpty) Judge(flight, node, now);
+        books.FailedStarts.Succeeded(flight, now);
+        if (!IsEmpty || !Strikes.All.IsEmpty) Judge(flight, flight.Node ?? new(flight.Region, ""), now);
     }
 
     /// <summary>Reads the failures of a live task since its last checkpoint, after a restart of the region.</summary>
@@ -62,10 +66,11 @@ internal sealed class FailureBook(RegionBooks books)
         if (row.Phase.IsTerminal()) return;
         var work = WorkKey.Of(row.Tenant, row.Task.Job, template, row.Task.Index);
         var saved = row.Attempts.LastOrDefault(attempt => !attempt.Checkpoints.IsDefaultOrEmpty)?.Number ?? 0;
-        foreach (var attempt in row.Attempts.Where(one => one.Number >= saved && one.Region == books.Self))
+        foreach (var attempt in row.Attempts.Where(one => one.Number >= saved))
         {
             if (attempt is not { Node: { } node, End: { IsFollower: false } end }) continue;
             if (NodeFailure.Of(end.Cause, template, node, end.EndedAt) is not { } failure) continue;
+            failure = failure with { IsFailedStart = end.IsFailedStart(), IsRegionFault = end.IsRegionFault };
             Add(work, failure.After(row.Retries, template.Retry));
         }
     }
@@ -81,10 +86,8 @@ internal sealed class FailureBook(RegionBooks books)
     private static WorkKey KeyOf(Flight flight) =>
         WorkKey.Of(flight.Tenant, flight.Task.Job, flight.Template, flight.Task.Index);
 
-    private NodeFailure? FailureOf(Flight flight, AttemptEndCause? cause, DateTimeOffset now) =>
-        flight is { IsSetup: false, Node: { } node } && node.Region == books.Self
-            ? NodeFailure.Of(cause, flight.Template, node, now)
-            : null;
+    private static NodeFailure? FailureOf(Flight flight, NodeId? node, AttemptEndCause? cause, DateTimeOffset now) =>
+        !flight.IsSetup && node is { } on ? NodeFailure.Of(cause, flight.Template, on, now) : null;
 
     private void Add(WorkKey work, NodeFailure failure)
     {
@@ -113,6 +116,12 @@ internal sealed class FailureBook(RegionBooks books)
             Strikes.Add(bad, work.Team, NodeStrikes.PointsPerStrike, isWeak: false, now);
         }
 
+        var starts = own.Where(one => one is { IsEvidence: true, IsFailedStart: true });
+        foreach (var failure in starts.Where(one => one.Node.Region != flight.Region).DistinctBy(one => one.Node))
+        {
+            books.BadRegions.Strike(new(failure.Node, work.Team, NodeStrikes.PointsPerStrike, failure.At, now));
+        }
+
         // A gang remembers, so that it leaves a node that fails between checkpoints again and again.
         if (!flight.Template.IsGang) _failures.Remove(work);
         else Overcome(work);
@@ -121,8 +130,9 @@ internal sealed class FailureBook(RegionBooks books)
     private void Overcome(WorkKey work) =>
         _failures[work] = [.. _failures[work].Select(one => one with { IsEvidence = false })];
 
-    private static IEnumerable<NodeId> Evidence(ImmutableArray<NodeFailure> failures, DateTimeOffset now) =>
-        failures.Where(one => one.IsEvidence && now - one.At < StrikeBook.KeptFor).Select(one => one.Node);
+    private IEnumerable<NodeId> Evidence(ImmutableArray<NodeFailure> failures, DateTimeOffset now) => failures
+        .Where(one => one.IsEvidence && one.Node.Region == books.Self && now - one.At < StrikeBook.KeptFor)
+        .Select(one => one.Node);
 
     /// <summary>A success on a node ends its strikes of that team, unless it began before the quarantine.</summary>
     private void Acquit(NodeId node, Flight flight) => Strikes.Remove(one => one.Node == node

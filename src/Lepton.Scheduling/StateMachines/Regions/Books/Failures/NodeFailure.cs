@@ -2,12 +2,17 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books.Failures;
 
-/// <summary>One failure of an attempt on a node of this region.</summary>
+/// <summary>One failure of an attempt on a node of this region, or of an own task on any node.</summary>
 /// <param name="IsEvidence">It becomes a strike if the work succeeds on another node.</param>
 internal sealed record NodeFailure(NodeId Node, DateTimeOffset At, bool IsEvidence)
 {
     /// <summary>The attempt that follows is the last one that the retry policy allows.</summary>
     public bool LeavesOneAttempt { get; init; }
+
+    public bool IsFailedStart { get; init; }
+
+    /// <summary>See <see cref="AttemptEnd.IsRegionFault"/>.</summary>
+    public bool IsRegionFault { get; init; }
 
     /// <summary>The count of retries does not show how many are left if progress renews them.</summary>
     public NodeFailure After(int retries, RetryPolicy policy) =>

@@ -325,9 +325,10 @@ internal sealed class Auctioneer(
         {
             if (books.Queue.Find(new TaskId(asker.Task.Job, index)) is not { } member) continue;
             var refusals = books.Refusals.Standing(member, now).Where(one => one.Times > 1).Select(one => one.Region);
-            closed = books.BadNodes.Avoid(closed.AddRange(refusals), member, asker.Members);
+            closed = closed.AddRange(refusals);
         }
 
+        closed = books.BadRegions.Avoid(closed, shape, asker.Task.Job, asker.Members);
         return rules.Able(shape, asker.Members, closed, now);
     }
 

@@ -89,6 +89,7 @@ internal sealed class MoveClaims(RegionBooks books, AuctionRules rules, JobRanks
             Running = new(books.AllocationOf(first)!, unit.Restart.Startup, unit.Restart.Lost),
         };
         var closed = books.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
+        closed = books.BadRegions.Quarantined(closed, job.Spec.Tenant);
         var able = rules.Able(first.Shape, auction.Claim.LeastMembers, closed, now);
         if (first.Shape.Allows(books.Self)) able = able.Add(books.Self);
         rules.Review(auction, able.Remove(first.Region), isHeldHere: false, now);
