@@ -77,6 +77,10 @@ public sealed record BudgetEntry
         var all = (long?)(FleetMonthlyUsd * 1_000_000);
         var own = all is { } total ? QuotaShare.Of(total, shares, region.Value) : (MonthlyUsd ?? 0) * 1_000_000;
         var action = Enum.Parse<BudgetAction>(OnExceed, ignoreCase: true);
-        return new(new TenantId(Team), (long)own, action, (double)WarnPercent / 100) { FleetUsdMicros = all };
+        return new(new TenantId(Team), (long)own, action, (double)WarnPercent / 100)
+        {
+            FleetUsdMicros = all,
+            FollowsUse = all is not null && Shares is null && fleet.Count > 1,
+        };
     }
 }

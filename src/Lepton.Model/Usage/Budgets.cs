@@ -35,6 +35,9 @@ internal sealed record TeamBudget(
     /// <summary>The fleet's budget, of which this is the region's share; null: there is none.</summary>
     [Id(4)] public long? FleetUsdMicros { get; init; }
 
+    /// <summary>The operator has fixed no shares, so the region's share follows use.</summary>
+    [Id(5)] public bool FollowsUse { get; init; }
+
     public static DateTimeOffset MonthOf(DateTimeOffset at) =>
         new(at.UtcDateTime.Year, at.UtcDateTime.Month, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -50,6 +53,9 @@ internal sealed record BudgetState(
     [property: Id(1)] double SpentUsdMicros,
     [property: Id(2)] DateTimeOffset RenewsAt)
 {
+    /// <summary>What the other regions have spent of a budget that follows use.</summary>
+    [Id(3)] public long SpentElsewhere { get; init; }
+
     public bool IsUsedUp => SpentUsdMicros >= Budget.UsdMicros;
 
     public bool Holds => IsUsedUp && Budget.OnExceed != BudgetAction.Warn;

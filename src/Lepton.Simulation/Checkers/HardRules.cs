@@ -14,7 +14,7 @@ internal sealed class HardRules(IWorldView world) : IChecker
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _running = [];
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _paused = [];
 
-    /// <summary>When each attempt was first ordered to a node. It may start on the share of that time.</summary>
+    /// <summary>When each attempt was first ordered to a node.</summary>
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), TimeSpan> _ordered = [];
 
     private readonly SharesAddUp _shares = new(world);
@@ -154,24 +154,25 @@ internal sealed class HardRules(IWorldView world) : IChecker
     /// <summary>A queue beyond its quota and what it may borrow, or a cohort beyond the quotas of all in it.</summary>
     private void Counted(Running run, string kind)
     {
-        // Borrowers run on when a share leaves, so only a start that adds to the excess breaks the rule.
         if (HeldBy(_running[(run.Node, run.Attempt)], kind) == 0) return;
-        var since = _ordered.GetValueOrDefault((run.Node, run.Attempt));
-        var here = _running.Values.Where(r => r.Node.Region == run.Node.Region).ToList();
         foreach (var queue in world.Queues)
         {
             var below = world.Queues.Where(q => q.Parent == queue.Name).Append(queue).ToList();
             var names = below.Select(q => q.Name).ToHashSet();
             var quotas = below.SelectMany(q => q.Quotas).Where(quota => quota.Kind == kind).ToList();
             if (quotas.Count == 0 || !names.Contains(run.Queue)) continue;
-            var theirs = here.Where(r => names.Contains(r.Queue)).ToList();
-            var (held, limit) = (theirs.Sum(r => HeldBy(r, kind)), quotas.Sum(quota => quota.Nominal));
-            limit += names.Sum(name => _shares.MostGained(run.Node.Region, name, kind, since));
+            var ofFleet = quotas.Exists(quota => quota.FollowsDemand);
+            var theirs = _running.Values.Where(r => names.Contains(r.Queue) && (ofFleet
+                ? !_shares.IsUncovered(r.Node.Region, _ordered.GetValueOrDefault((r.Node, r.Attempt)))
+                : r.Node.Region == run.Node.Region)).ToList();
+            var held = theirs.Sum(r => HeldBy(r, kind));
+            var limit = quotas.Sum(quota => quota.FollowsDemand ? quota.Fleet ?? 0 : quota.Nominal);
             if (below.Count == 1 && queue.Parent is not null) limit += quotas[0].BorrowLimit ?? long.MaxValue / 2;
             if (held <= limit) continue;
             Violate(
                 run,
-                $"queue {queue.Name} of {run.Node.Region} runs {held / 1000.0:0.###} {kind}, its limit is "
+                $"queue {queue.Name} of {(ofFleet ? "the fleet" : run.Node.Region)} runs "
+                + $"{held / 1000.0:0.###} {kind}, its limit is "
                 + $"{limit / 1000.0:0.###}: {string.Join(", ", theirs.Select(r => (r.Node, r.Attempt)))}.");
         }
     }

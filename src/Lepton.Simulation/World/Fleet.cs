@@ -114,8 +114,13 @@ internal sealed class Fleet
 
     public void UseFleetQuotas()
     {
-        QuotaSettings OfFleet(QuotaSettings one) =>
-            one with { Fleet = one.Nominal * Regions.Length, FollowsDemand = true };
+        // A region of an earlier version may borrow the whole limit, so nothing is borrowed under a limit beside one.
+        QuotaSettings OfFleet(QuotaSettings one) => one with
+        {
+            Fleet = one.Nominal * Regions.Length,
+            BorrowLimit = one.BorrowLimit * (WithoutClaims.IsEmpty ? Regions.Length : 0),
+            FollowsDemand = true,
+        };
         var queues = Queues.Select(queue => queue with { Quotas = [.. queue.Quotas.Select(OfFleet)] });
         _settings = _settings with { Queues = [.. queues] };
     }

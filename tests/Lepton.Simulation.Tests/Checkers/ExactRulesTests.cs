@@ -145,24 +145,23 @@ public sealed class ExactRulesTests
     }
 
     [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 1)]
-    public void A_start_may_use_a_share_that_has_left_only_if_it_was_ordered_before(bool isEarlier, int violations)
+    [InlineData(2000, false, 0)]
+    [InlineData(1000, false, 1)]
+    [InlineData(1000, true, 0)]
+    public void A_start_keeps_the_fleet_quota_unless_a_store_was_restored(long total, bool isRestored, int violations)
     {
         var world = new ScriptedWorld(view => new HardRules(view))
         {
-            Queues = [new() { Name = "default", Quotas = [new("cpu", 1000)] }],
+            Queues = [new() { Name = "default", Quotas = [new("cpu", 0) { Fleet = total, FollowsDemand = true }] }],
         };
-        var spec = new JobSpec { Kind = "job", Name = "job", Groups = [new("main", 0, 1, s_task, [], [], [])] };
+        var spec = new JobSpec { Kind = "job", Name = "job", Groups = [new("main", 0, 2, s_task, [], [], [])] };
         world.Write(new JobRow { Job = s_job, Spec = spec, BodyHash = "", SubmittedAt = s_start, Phase = default });
-        var run = new RunSpec(s_attempt.Task, "job", TenantId.Default, s_task, 0, null, s_none, [], 0, s_start);
-        var given = new ShareTransfer(new("default", "cpu", 2000, 0), East, West, 1000);
-        var order = new OrderGiven(new(run, East, s_node, new(1), 1, 0), s_start);
+        var given = new ShareTransfer(new("default", "CPU", 0, 0) { Role = ShareRole.Limit }, East, West, 1000);
 
-        if (isEarlier) world.Show(order);
         world.Write(new RegionRow { Region = East, Epoch = new(1), ShareTransfers = [given] });
-        if (!isEarlier) world.Show(order);
-        world.Show(new ProcessStarted(s_node, s_attempt, s_task.Demand.Capacity, new(1), []));
+        if (isRestored) world.Write(new RegionRow { Region = East, Epoch = new(2) });
+        world.Show(new ProcessStarted(s_node, s_attempt, new(1000, 0), new(1), []));
+        world.Show(new ProcessStarted(new(West, "n01"), new(new(s_job, 1), 1), new(1000, 0), new(1), []));
 
         Assert.Equal(violations, world.Violations.Count);
     }

@@ -33,6 +33,11 @@ internal sealed class QueueDesk
     /// <summary>What other regions are told of the queues.</summary>
     public ImmutableArray<string> OpenQueues { get; private set; }
 
+    /// <summary>The region's shares of the fleet's limits. They apply from the next <see cref="Take"/>.</summary>
+    public IReadOnlyList<ShareAmount> Limits { get; set; } = [];
+
+    public QuotaBook QuotasOf(bool isFirm) => isFirm ? _firm : Quotas;
+
     /// <summary>The quotas that a task is judged by and charged to.</summary>
     public QuotaBook QuotasOf(TaskShape shape) => shape.IsFirm ? _firm : Quotas;
 
@@ -54,8 +59,8 @@ internal sealed class QueueDesk
     public void Take(ImmutableArray<QueueSettings> settings)
     {
         Tree = new QueueTree(settings);
-        Quotas = new QuotaBook(Tree, Kinds);
-        _firm = new QuotaBook(Tree, Kinds, Quotas);
+        Quotas = new QuotaBook(Tree, Kinds, null, Limits);
+        _firm = new QuotaBook(Tree, Kinds, Quotas, Limits);
         OpenQueues = OpenQueueList.Of(Tree);
         Shares = new ShareTree(Tree, Kinds.Count);
         (_views, _totalsAt) = (default, -1);

@@ -15,27 +15,42 @@ internal sealed class QuotaBook
     private readonly int _kinds;
     private readonly QuotaBook? _all;
 
+    /// <summary>The same book with all shares of the fleet quotas; null if no share moves.</summary>
+    private readonly QuotaBook? _ofFleet;
+
+    /// <summary>The most that each node may hold while shares are called back; null if none is.</summary>
+    private readonly long[]? _ceiling;
+
     // [node * kinds + kind]
     private readonly long[] _nominal;       // of the node itself
     private readonly long[] _subtree;       // what it and those below it have to give: own and lent up
     private readonly long[] _kept;          // what its parent never gets of that
-    private readonly long[] _borrow;        // how far beyond _subtree it may go; Unlimited
+    private readonly long[] _limit;         // how much it may take beyond _kept; Unlimited
     private readonly long[] _taken;         // what it answers for: of a queue all, of a cohort what its children take from it
     private readonly long[] _held;          // everything at and below it
     private readonly long[] _entitled;      // nominal of everything at and below it
-    private readonly long[] _movable;       // what other regions could give it and its cohorts of a fleet quota
     private readonly bool[] _metered;       // [top node * kinds + kind]
 
     /// <param name="all">
     /// The book of all tasks, where this one is for firm tasks. Queues that may reclaim their quota lend nothing here.
     /// What is charged here is charged there too.
     /// </param>
-    public QuotaBook(QueueTree tree, ResourceKinds kinds, QuotaBook? all = null)
-        : this(tree, all, kinds) => Planned = new QuotaBook(tree, all?.Planned, kinds);
-
-    private QuotaBook(QueueTree tree, QuotaBook? all, ResourceKinds kinds)
+    /// <param name="shares">The region's shares of the fleet's limits. They replace what the settings give.</param>
+    public QuotaBook(
+        QueueTree tree, ResourceKinds kinds, QuotaBook? all = null, IReadOnlyList<ShareAmount>? shares = null)
+        : this(tree, all, kinds, shares ?? [], ofFleet: false)
     {
-        (_tree, _all, Planned) = (tree, all, this);
+        var moves = Enumerable.Range(1, tree.Count - 1)
+            .Any(node => tree.SettingsOf(node).Quotas.OrEmpty().Any(quota => quota.FollowsDemand));
+        _ofFleet = moves ? new(tree, all, kinds, [], ofFleet: true) : null;
+        Planned = new QuotaBook(tree, all?.Planned, kinds, shares ?? [], ofFleet: false, _ofFleet);
+    }
+
+    private QuotaBook(
+        QueueTree tree, QuotaBook? all, ResourceKinds kinds, IReadOnlyList<ShareAmount> shares, bool ofFleet,
+        QuotaBook? fleet = null)
+    {
+        (_tree, _all, _ofFleet, Planned) = (tree, all, fleet, this);
         for (var node = 1; node < tree.Count; node++)
         {
             foreach (var quota in tree.SettingsOf(node).Quotas.OrEmpty()) kinds.NumberOf(quota.Kind);
@@ -49,18 +64,19 @@ internal sealed class QuotaBook
 
         _kinds = kinds.Count;
         var size = tree.Count * _kinds;
-        (_nominal, _subtree, _kept, _borrow) = (new long[size], new long[size], new long[size], new long[size]);
+        (_nominal, _subtree, _kept, _limit) = (new long[size], new long[size], new long[size], new long[size]);
         (_taken, _held, _entitled, _metered) = (new long[size], new long[size], new long[size], new bool[size]);
-        _movable = new long[size];
-        Array.Fill(_borrow, Unlimited);
+        Array.Fill(_limit, Unlimited);
         for (var node = tree.Count - 1; node > QueueTree.Root; node--)
         {
-            Read(node, kinds);
+            Read(node, kinds, ofFleet);
         }
 
-        for (var at = _kinds; at < size; at++)
+        foreach (var (key, amount) in shares.Where(share => share.Quota.IsFirm == all is not null))
         {
-            _movable[at] += Math.Min(_borrow[at], _movable[(tree.ParentOf(at / _kinds) * _kinds) + (at % _kinds)]);
+            var values = key.Role == ShareRole.Kept ? _kept : key.Role == ShareRole.Limit ? _limit
+                : _ceiling ??= [.. Enumerable.Repeat(Unlimited, size)];
+            values[(tree.Find(key.Queue) * _kinds) + kinds.NumberOf(key.Kind)] = amount;
         }
     }
 
@@ -85,6 +101,14 @@ internal sealed class QuotaBook
     public long NominalOf(int node, int kind) => kind < _kinds ? _entitled[(node * _kinds) + kind] : 0;
 
     public long HeldBy(int node, int kind) => kind < _kinds ? _held[(node * _kinds) + kind] : 0;
+
+    /// <summary>What a node keeps for itself, or else the most that it may take beyond that.</summary>
+    public long AmountOf(ShareRole role, int node, int kind) =>
+        (role == ShareRole.Kept ? _kept : _limit)[(node * _kinds) + kind];
+
+    /// <summary>The part of that which is not used; negative if the node uses more.</summary>
+    public long UnusedOf(ShareRole role, int node, int kind) => (node * _kinds) + kind is var at
+        && role == ShareRole.Kept ? _kept[at] - _taken[at] : _limit[at] - Math.Max(0, _taken[at] - _kept[at]);
 
     /// <summary>How much more of a kind a node can take now, beside what is reserved.</summary>
     public long Available(int node, int kind) =>
@@ -119,7 +143,7 @@ internal sealed class QuotaBook
 
     /// <summary>How much of a kind a node could hold if nobody else held any.</summary>
     public long Ceiling(int node, int kind) =>
-        IsMetered(node, kind) ? Available(node, kind, null) + _movable[(node * _kinds) + kind] : Unlimited;
+        IsMetered(node, kind) ? (_ofFleet ?? this).Available(node, kind, null) : Unlimited;
 
     /// <summary>The first kind of which the queue cannot take what is asked now; -1 when it can.</summary>
     public int Shortage(int queue, ReadOnlySpan<long> asked)
@@ -182,16 +206,15 @@ internal sealed class QuotaBook
     public double BorrowedShare(int node, int kind, long more, long total) =>
         Math.Max(0, HeldBy(node, kind) + more - NominalOf(node, kind)) / (Math.Max(1.0, total) * _tree.WeightOf(node));
 
-    private void Read(int node, ResourceKinds kinds)
+    private void Read(int node, ResourceKinds kinds, bool ofFleet)
     {
         var lend = new long?[_kinds];
         foreach (var quota in _tree.SettingsOf(node).Quotas.OrEmpty())
         {
             var kind = kinds.NumberOf(quota.Kind);
             var at = (node * _kinds) + kind;
-            _nominal[at] = quota.Nominal;
-            _movable[at] = quota.FollowsDemand ? Math.Max(0, (quota.Fleet ?? 0) - quota.Nominal) : 0;
-            _borrow[at] = quota.BorrowLimit ?? Unlimited;
+            _nominal[at] = ofFleet && quota.FollowsDemand ? quota.Fleet ?? 0 : quota.Nominal;
+            _limit[at] = quota.BorrowLimit ?? Unlimited;
             lend[kind] = quota.LendLimit;
             _metered[(_tree.TopOf(node) * _kinds) + kind] = true;
         }
@@ -203,7 +226,9 @@ internal sealed class QuotaBook
             var at = (node * _kinds) + kind;
             _subtree[at] += _nominal[at];
             _entitled[at] += _nominal[at];
-            _kept[at] = lend[kind] is { } limit ? Math.Max(0, _subtree[at] - limit) : 0;
+            _kept[at] = parent > 0 && lend[kind] is { } limit ? Math.Max(0, _subtree[at] - limit) : 0;
+            if (parent == 0) _limit[at] = 0;
+            if (_limit[at] != Unlimited) _limit[at] += _subtree[at] - _kept[at];
             if (parent == 0) continue;
             _subtree[parent + kind] += _subtree[at] - _kept[at];
             _entitled[parent + kind] += _entitled[at];
@@ -217,14 +242,12 @@ internal sealed class QuotaBook
         var at = (node * _kinds) + kind;
         var used = taken?[at] ?? 0;
         var parent = _tree.ParentOf(node);
-        if (parent == QueueTree.Root) return _subtree[at] - used;
-        var above = Available(parent, kind, taken);
-        if (_borrow[at] != Unlimited)
-        {
-            above = Math.Min(above, _subtree[at] - _kept[at] + _borrow[at] - Math.Max(0, used - _kept[at]));
-        }
-
-        return Math.Max(0, _kept[at] - used) + above;
+        var above = parent == QueueTree.Root ? Unlimited : Available(parent, kind, taken);
+        if (_limit[at] != Unlimited) above = Math.Min(above, _limit[at] - Math.Max(0, used - _kept[at]));
+        var available = Math.Max(0, _kept[at] - used) + above;
+        return _ceiling?[at] is { } most and not Unlimited
+            ? Math.Min(available, Math.Max(0, most - _held[at]))
+            : available;
     }
 
     private void Add(int queue, ReadOnlySpan<long> amounts, int sign)

@@ -78,7 +78,7 @@ public sealed class CoordinatorMachine : IStateMachine
                 _maker.Hear(to.Region, reply);
                 _runner.Hear(to.Region, reply);
                 break;
-            case AskShares: _shares.Hear(to.Region, reply, effects); break;
+            case AskShares: _shares.Hear(to.Region, reply, now, effects); break;
             case CarryOut order: _runner.Hear(to.Region, order, reply, now, effects); break;
             case AskMoves ask: _runner.Hear(to.Region, ask, reply, now, effects); break;
             default:
@@ -97,7 +97,8 @@ public sealed class CoordinatorMachine : IStateMachine
         {
             if (_maker.Tick(now, effects) is { } wanted) _runner.Apply(wanted.Plan, wanted.By, now, effects);
             _runner.Tick(now, effects);
-            _shares.Tick(now, effects);
+            _shares.Tick(_election.Held, now, effects);
+            effects.WakeAtFirst(_shares.Next);
         }
 
         effects.WakeAt(_election.Next);

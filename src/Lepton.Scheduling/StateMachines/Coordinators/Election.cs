@@ -45,6 +45,9 @@ internal sealed class Election(RegionId self, RegionSettings settings)
 
     public DateTimeOffset Next => _next;
 
+    /// <summary>The holdings that count.</summary>
+    public IEnumerable<Holding> Held => _holders.Held.OrEmpty();
+
     /// <summary>Voters that follow this leader and may vote: while a majority of them is left, another takes over.</summary>
     public IEnumerable<RegionId> Ready(DateTimeOffset now) => _role == Role.Leads
         ? _mayVote.Where(voter => now - voter.Value <= settings.LeaderSilence).Select(voter => voter.Key).Order()

@@ -1,51 +1,93 @@
+using System.Collections.Immutable;
 using Lepton.Model;
-using Lepton.Scheduling.Coordinating;
+using Lepton.Scheduling.Coordinating.Shares;
 using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Coordinators;
 
-/// <summary>Lets the shares of fleet quotas follow demand. It stops nothing, so it runs in every mode.</summary>
+/// <summary>Plans the shares of fleet quotas and budgets at each heartbeat, in every rebalancing mode.</summary>
 /// <remarks>Givers check each order themselves, so that of an outdated leader does no harm.</remarks>
 internal sealed class ShareBalancer(RegionSettings settings)
 {
+    /// <summary>After so many heartbeats, a plan leaves out the regions that have not answered.</summary>
+    private const int BeatsToAnswer = 3;
+
     private readonly SortedDictionary<RegionId, ShareReport> _reports = [];
     private readonly HashSet<RegionId> _awaited = [];
+    private readonly Dictionary<RegionId, ImmutableArray<QueueUse>> _elsewhere = [];
+    private Dictionary<Holding, DateTimeOffset> _takenOver = [];
+    private HashSet<JobId> _preempting = [];
     private DateTimeOffset _next;
 
     public RegionSettings Settings { get; set; } = settings;
 
-    public void Tick(Moment now, Effects effects)
+    /// <summary>Null if no share moves.</summary>
+    public DateTimeOffset? Next => Settings.Fleet.Length > 1 && (Settings.Budgets.OrEmpty().Any(one => one.FollowsUse)
+        || Settings.Queues.OrEmpty().Any(queue => queue.Quotas.OrEmpty().Any(quota => quota.FollowsDemand)))
+        ? _next
+        : null;
+
+    /// <param name="holdings">Who holds the buddy jobs of each region.</param>
+    public void Tick(IEnumerable<Holding> holdings, Moment now, Effects effects)
     {
-        if (now.At < _next) return;
-        _next = now.At + (Settings.RegionBeatEvery * 3);
-        Plan(effects);
-        var hasAny = Settings.Queues.OrEmpty().Any(queue => queue.Quotas.OrEmpty().Any(quota => quota.FollowsDemand));
-        if (hasAny && Settings.Fleet.Length > 1) Ask(Settings.Region, effects);
+        if (!(Next <= now.At)) return;
+        _takenOver = holdings.Where(one => one.Holder != one.Home).ToDictionary(
+            one => one,
+            one => _takenOver.Where(known => (known.Key.Home, known.Key.Since) == (one.Home, one.Since))
+                .Select(known => known.Value).DefaultIfEmpty(now.At).First());
+        Plan(now, effects);
+        _next = now.At + (Settings.RegionBeatEvery * BeatsToAnswer);
+        Ask(Settings.Region, effects);
     }
 
     /// <summary>The own region names the others that can be asked.</summary>
-    public void Hear(RegionId from, Reply reply, Effects effects)
+    public void Hear(RegionId from, Reply reply, Moment now, Effects effects)
     {
-        if (reply is not ShareReport report || report.Region != from || !_awaited.Remove(from)) return;
-        _reports[from] = report;
-        foreach (var peer in from == Settings.Region ? report.Peers : []) Ask(peer, effects);
-        if (_awaited.Count == 0) Plan(effects);
+        if (!_awaited.Remove(from)) return;
+        if (reply is ShareReport report && report.Region == from)
+        {
+            _reports[from] = report;
+            foreach (var peer in from == Settings.Region ? report.Peers : []) Ask(peer, effects);
+        }
+
+        // A taker gets its share with the next order.
+        if (_awaited.Count == 0) _next = now.At + (Settings.RegionBeatEvery / (Plan(now, effects) ? 4 : 1));
     }
 
     private void Ask(RegionId region, Effects effects)
     {
         _awaited.Add(region);
-        effects.Send(Address.Of(region), new AskShares(), SendMode.Once);
+        var ask = new AskShares { Elsewhere = _elsewhere.GetValueOrDefault(region, []) };
+        effects.Send(Address.Of(region), ask, SendMode.Once);
     }
 
-    private void Plan(Effects effects)
+    /// <returns>Whether a share is on its way.</returns>
+    private bool Plan(Moment now, Effects effects)
     {
-        foreach (var giver in (_reports.Count > 1 ? SharePlan.Make(_reports.Values) : []).GroupBy(one => one.From))
-        {
-            effects.Send(Address.Of(giver.Key), new GiveShares([.. giver]), SendMode.Once);
-        }
-
+        var world = _reports.Values.Any(report => report.Position is not null) ? new ShareWorld(_reports.Values) : null;
         _reports.Clear();
         _awaited.Clear();
+        if (world is null) return false;
+        var plan = new SharePlan(world, Settings, now.At);
+        var orders = new ShareOrders(world, plan);
+        var lost = Lost(world, now);
+        foreach (var (number, report) in world.Reports.Index())
+        {
+            // Reports are of different moments. Victims stop only if the plan before has found them too.
+            var order = orders.For(number, _preempting.Contains);
+            var inherited = lost?.Holder == report.Region ? orders.Inheritance(lost.Home, lost.Holder) : [];
+            effects.Send(Address.Of(report.Region), order with { Inherited = inherited }, SendMode.Once);
+            _elsewhere[report.Region] = orders.Elsewhere(number);
+        }
+
+        _preempting = [.. plan.Stops.Select(one => one.Stop.For.Job).Except(_preempting)];
+        return orders.HasTransfers || _preempting.Count > 0;
     }
+
+    /// <summary>The holding of the only region that has not reported, once its leases have ended.</summary>
+    private Holding? Lost(ShareWorld world, Moment now) =>
+        Settings.Fleet.Except(world.Reports.Select(report => report.Region)).ToList() is [var absent]
+            ? _takenOver.FirstOrDefault(one => one.Key.Home == absent
+                && now.At - one.Value >= Settings.DelegationTakeBack - Settings.TakeoverAfter).Key
+            : null;
 }

@@ -91,7 +91,7 @@ public sealed class RegionMachine : IStateMachine
         var expiry = new HoldExpiry(_books, searches, _commit);
         _prefetcher = new Prefetcher(_books, _orders, searches, _commit);
         _newSettings = new NewSettings(_books, expiry);
-        _shares = new ShareMoves(_books, searches, _budgets);
+        _shares = new ShareMoves(_books, searches, _commit, _budgets);
         _pass = new QueuePass(_books, _orders, searches, _commit, expiry, _prefetcher);
         _pools = new PoolDesk(_books, searches, _commit);
         _summaries = new SummaryWriter(_books, searches.Work);
@@ -169,7 +169,7 @@ public sealed class RegionMachine : IStateMachine
         }
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
-        _shares.Restore();
+        _shares.Restore(now);
         _books.Estimator.Steps.Restore(scanned.OfType<SpeedRow>());
         new Restorer(_books, _recounting).Read(_held.Restore(scanned), now, effects);
         _buddyLeases.Restore();
@@ -211,7 +211,7 @@ public sealed class RegionMachine : IStateMachine
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
             case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;
             case ExplainTask ask: effects.Reply(call, _explainer.Explain(ask.Task, now)); return;
-            case AskShares: effects.Reply(call, _shares.Report(now)); return;
+            case AskShares ask: effects.Reply(call, _shares.Report(ask, now)); return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;
             case AskReport: effects.Reply(call, _reporter.Report(now)); return;
             case AskSpeedScores: effects.Reply(call, _books.SpeedRecorder.Scores()); return;
@@ -276,6 +276,7 @@ public sealed class RegionMachine : IStateMachine
             case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now, effects)); break;
             case TakeSettings take:
                 effects.Reply(call, _newSettings.Take(take, now, effects));
+                _shares.Review(now, effects);
                 _budgets.Follow(now, effects);
                 break;
             case UsageChanged changed:
@@ -325,6 +326,7 @@ public sealed class RegionMachine : IStateMachine
         {
             _contact.Beat(now, effects);
             _buddyLeases.Beat(now, effects);
+            _shares.Review(now, effects);
         }
 
         if (_recounting.Next <= now.At) _recounting.Recount(now, effects);

@@ -101,6 +101,9 @@ internal sealed class UsageMachine(RegionId region, RegionSettings settings) : I
     {
         switch (reply)
         {
+            case BudgetShares shares:
+                foreach (var state in shares.States) Warn(state.Budget, state.SpentElsewhere, now, effects);
+                break;
             case LedgerCopyStored stored:
                 _replication.Take(stored);
                 if (stored.Number > _row.Totals.Number) Write(now, effects);
@@ -166,7 +169,7 @@ internal sealed class UsageMachine(RegionId region, RegionSettings settings) : I
     {
         _book.Prices = _book.Prices.With(_settings.Prices, now.At);
         _book.Advance(now.At, _settings.UsageHalfLife);
-        foreach (var budget in _settings.Budgets.OrEmpty()) Warn(budget, now, effects);
+        foreach (var budget in _settings.Budgets.OrEmpty().Where(one => !one.FollowsUse)) Warn(budget, 0, now, effects);
 
         // The charges for a day's last minutes come after midnight, and would each make a page.
         var (today, pages) = (UsageLine.DayOf(now.At - TimeSpan.FromHours(1)), _row.Pages);
@@ -205,12 +208,17 @@ internal sealed class UsageMachine(RegionId region, RegionSettings settings) : I
     }
 
     /// <summary>Tells once when a mark is passed, and again if a raised budget has brought it back.</summary>
-    private void Warn(TeamBudget budget, Moment now, Effects effects)
+    /// <remarks>A budget that follows use warns by what the whole fleet has spent.</remarks>
+    private void Warn(TeamBudget budget, long elsewhere, Moment now, Effects effects)
     {
         var spent = _book.SpentBy(budget.Team.Value);
+        var (used, limit, where) = budget.FollowsUse && budget.FleetUsdMicros is { } all
+            && (spent.UsdMicros < budget.UsdMicros || spent.UsdMicros + elsewhere >= all)
+            ? (spent.UsdMicros + elsewhere, all, "the fleet")
+            : (spent.UsdMicros, budget.UsdMicros, region.Value);
         var mark = spent.UsdMicros <= 0 ? 0
-            : spent.UsdMicros >= budget.UsdMicros ? 1
-            : spent.UsdMicros >= budget.UsdMicros * budget.WarnAt ? budget.WarnAt
+            : used >= limit ? 1
+            : used >= limit * budget.WarnAt ? budget.WarnAt
             : 0;
         if (mark == spent.Warned) return;
         _book.Note(spent with { Warned = mark });
@@ -223,8 +231,8 @@ internal sealed class UsageMachine(RegionId region, RegionSettings settings) : I
             At = now.At,
             Kind = mark >= 1 ? "BudgetExhausted" : "BudgetLow",
             Level = holds ? EventLevel.Error : EventLevel.Warning,
-            Text = $"Team {budget.Team} has spent {TeamBudget.Usd(spent.UsdMicros)} of its monthly "
-                + $"{TeamBudget.Usd(budget.UsdMicros)} in {region}.{(holds ? " Its work there is held." : "")}",
+            Text = $"Team {budget.Team} has spent {TeamBudget.Usd(used)} of its monthly "
+                + $"{TeamBudget.Usd(limit)} in {where}.{(holds ? " Its work there is held." : "")}",
             Tenant = budget.Team.Value,
         });
     }

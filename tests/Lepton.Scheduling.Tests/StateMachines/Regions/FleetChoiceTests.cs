@@ -160,14 +160,37 @@ public sealed class FleetChoiceTests
         var settings = Some.Settings() with { Queues = [new() { Name = "default", Quotas = [quota] }] };
         var region = RegionHarness.Confirmed(settings).WithNodes(Some.N1);
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West) with { Load = s_idle }));
-        ShareState State() => ((ShareReport)region.Ask(new AskShares())!).Shares.Single();
-        var give = new GiveShares([new(State().Quota, Some.East, Some.West, 1000)]);
+        SharePosition Position() => ((ShareReport)region.Ask(new AskShares { Elsewhere = [] })!).Position!;
+        ShareStatus State() => Position().Shares.Single(one => one.Quota is { Role: ShareRole.Limit, IsFirm: false });
+        var give = new GiveShares([new(State().Quota, Some.East, Some.West, 1000)]) { Stamp = Position().Stamp };
 
         region.Ask(give);
         region.Ask(give);
         region.Restart().Answer<ClaimOwnership>(RegionHarness.Seat);
 
-        Assert.Equal(1000, State().Share);
+        Assert.Equal(1000, State().Amount);
+    }
+
+    [Fact]
+    public void A_share_that_a_region_of_0_4_0_has_given_counts_until_the_quota_changes()
+    {
+        static RegionSettings With(long total) => Some.Settings() with
+        {
+            Queues = [new() { Name = "q", Quotas = [new("gpu", total / 2) { Fleet = total, FollowsDemand = true }] }],
+        };
+        var region = RegionHarness.Confirmed(With(4000)).WithNodes(Some.N1);
+        IEnumerable<long> Shares() => ((ShareReport)region.Ask(new AskShares { Elsewhere = [] })!).Position!.Shares
+            .Select(one => one.Amount).Distinct();
+        var names = SeedStream.For(0, string.Join(' ', Some.Settings().Fleet.Order())).NextUInt64();
+        var load = s_idle with { Transfers = [new(new("q", "gpu", 4000, names), Some.West, Some.East, 1000)] };
+
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West) with { Load = load }));
+        Assert.Equal([3000], Shares());
+        Assert.Null(((ShareReport)region.Ask(new AskShares())!).Position);
+
+        region.Ask(new TakeSettings(With(6000)));
+        region.Ask(new TakeSettings(With(4000)));
+        Assert.Equal([2000], Shares());
     }
 
     private static void Claim(MachineHarness host, TaskTemplate template, int members)

@@ -23,7 +23,7 @@ internal sealed class FleetLoad(RegionBooks books)
     public ImmutableArray<QueueRanks> Ranks { get; set; } = [];
 
     public QueueLoad? Summarise() => !books.Peers.UsesClaims ? null
-        : new([.. Use()], Ranks, books.FleetShares.Transfers) { TakesStandIns = true, Shares = [.. Shares()] };
+        : new([.. Use()], Ranks, books.FleetShares.Undivided) { TakesStandIns = true, Shares = [.. Shares()] };
 
     public void BeginPass(Moment now)
     {

@@ -4,66 +4,177 @@ using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
-/// <summary>This region's shares of the fleet quotas that follow demand.</summary>
+/// <summary>This region's shares of the fleet quotas and budgets that follow demand.</summary>
 /// <remarks>
-/// A share is the equal share, less what was given, plus what was received. A giver stores a transfer before any
-/// summary tells it, so the shares never add up to more than the quota.
+/// A share is the first share, less what was given, plus what was received. A giver stores a transfer before it
+/// reports it, so the shares never add up to more than the total. A lower total is taken from the first shares, which
+/// some regions may have given away. So each region withholds the whole decrease until the change is settled.
 /// </remarks>
 internal sealed class FleetShares(RegionBooks books)
 {
+    /// <summary>So many heartbeats pass before the coordinator has brought the shares that new work needs.</summary>
+    private const int BeatsToArrive = 3;
+
     private readonly ulong _regions = SeedStream.For(0, string.Join(' ', books.Settings.Fleet.Order())).NextUInt64();
+    private Dictionary<FleetQuotaKey, long> _gained = [];
+    private Dictionary<FleetQuotaKey, long> _settled = [];
+    private RegionSettings? _settings;
+
+    /// <summary>Null if no share moves.</summary>
+    public ShareLayout? Layout { get; private set; }
+
+    /// <summary>The coordinator's last order; null once it has expired.</summary>
+    public GiveShares? Order { get; set; }
+
+    /// <summary>The coordinator is expected to settle changed limits. Until then they allow no start.</summary>
+    public bool AwaitsOrder { get; set; } = true;
+
+    /// <summary>Another region may have inherited the shares, so none is used.</summary>
+    public bool IsFrozen { get; set; }
 
     public ImmutableArray<ShareTransfer> Transfers => books.Tenure.RowOrNone?.ShareTransfers.OrEmpty() ?? [];
 
-    public IEnumerable<FleetQuotaKey> Quotas =>
-        from queue in books.Settings.Queues.OrEmpty()
-        from quota in queue.Quotas.OrEmpty()
-        where quota.FollowsDemand
-        select KeyOf(queue, quota);
+    /// <summary>The transfers of 0.4.0. Both regions go on telling them, in case one has not heard of them.</summary>
+    public ImmutableArray<ShareTransfer> Undivided => Transfers.RemoveAll(one => one.Quota.Role != ShareRole.Undivided);
 
-    /// <summary>The configured queues with their present shares.</summary>
-    public ImmutableArray<QueueSettings> Queues => Transfers.IsEmpty ? books.Settings.Queues :
-    [
-        .. books.Settings.Queues.OrEmpty().Select(queue => queue with
+    public IEnumerable<ShareStatus> All => (Layout?.Shares ?? []).Select(share => share with
+    {
+        Amount = AmountOf(share.Quota, share.First),
+        IsUnsettled = Withheld(share) > 0,
+    });
+
+    /// <summary>Follows the settings and the row. It is called before the quotas are made.</summary>
+    public void Configure()
+    {
+        if (!books.Peers.UsesClaims || books.Buddies.IsStandIn || books.Tenure.RowOrNone is not { } row) return;
+        var isNew = !ReferenceEquals(_settings, books.Settings);
+        var stale = isNew ? Undivided.RemoveAll(one => IsUndivided(one.Quota)) : [];
+        _gained = Transfers.Except(stale).GroupBy(one => one.Quota)
+            .ToDictionary(same => same.Key, same => same.Sum(one => one.To == books.Self ? one.Amount : -one.Amount));
+        if (isNew) Layout = new ShareLayout(_settings = books.Settings, _regions, FirstOf);
+        if (Layout?.Shares.Count == 0) Layout = null;
+
+        // A higher total needs no agreement. A share whose transfers of 0.4.0 have lapsed counts as new.
+        var before = row.SettledShares.IsDefault ? null : row.SettledShares.ToDictionary(one => one.Quota);
+        _settled = (Layout?.Shares ?? []).Where(share => share.Quota.Role is ShareRole.Kept or ShareRole.Limit)
+            .Where(share => stale.IsEmpty && before?.ContainsKey(share.Quota) != false)
+            .ToDictionary(share => share.Quota, share => Math.Max(share.Total, before?[share.Quota].Amount ?? 0));
+        if (!isNew) return;
+        books.Tenure.Row = row with
         {
-            Quotas = [.. queue.Quotas.OrEmpty().Select(quota => quota.FollowsDemand ? Moved(queue, quota) : quota)],
+            ShareTransfers = [.. Transfers.Except(stale).Where(one => one.Quota.Regions == _regions)],
+            SettledShares = [.. _settled.Select(one => new ShareAmount(one.Key, one.Value))],
+        };
+    }
+
+    /// <summary>The configured queues with their present guarantees.</summary>
+    public ImmutableArray<QueueSettings> Queues() => Layout is not { } layout ? books.Settings.Queues
+        : ShareLayout.With(books.Settings.Queues, (queue, quota) => quota with
+        {
+            Nominal = Math.Clamp(
+                AmountOf(layout.KeyOf(queue.Name, quota.Kind, ShareRole.Nominal), FirstOf(queue, quota)),
+                0,
+                quota.Fleet ?? 0),
+        });
+
+    /// <summary>The limits that the region may use now, and the ceilings on them.</summary>
+    public List<ShareAmount> Limits()
+    {
+        var limits = All.Where(share => share.Quota.Role is ShareRole.Kept or ShareRole.Limit).ToList();
+        var named = limits.Select(share => share.Quota.Kind).ToHashSet();
+        return
+        [
+            .. limits.Select(share => new ShareAmount(share.Quota, Usable(share))),
+            .. (Order?.Ceilings ?? []).Where(one => named.Contains(one.Quota.Kind)
+                && Layout!.Tree.Find(one.Quota.Queue) > QueueTree.Root),
+            .. limits.Where(share => share.Total > 0 && (IsFrozen || (share.IsUnsettled && AwaitsOrder)))
+                .Select(share => new ShareAmount(share.Quota with { Role = ShareRole.Ceiling }, 0)),
+        ];
+    }
+
+    /// <summary>The configured budgets with their present shares.</summary>
+    public IEnumerable<TeamBudget> Budgets() => books.Settings.Budgets.OrEmpty().Select(budget =>
+        budget.FollowsUse && Layout is { } layout
+            ? budget with { UsdMicros = Math.Max(0, AmountOf(layout.KeyOf(budget), budget.UsdMicros)) }
+            : budget);
+
+    public ImmutableArray<BudgetState> WithSpending(ImmutableArray<BudgetState> states) =>
+    [
+        .. states.Select(state => state with
+        {
+            SpentElsewhere = Order?.Spent.FirstOrDefault(one => one.Quota == Layout?.KeyOf(state.Budget))?.Amount ?? 0,
         }),
     ];
 
-    /// <summary>The part of a share that is not used; negative if the queue borrows.</summary>
-    public long Unused(FleetQuotaKey key)
+    /// <summary>Adds what running work leaves of a share.</summary>
+    public ShareStatus WithUse(ShareStatus share)
     {
-        var (tree, quotas) = (books.Desk.Tree, books.Desk.Quotas);
-        var (node, kind) = (tree.Find(key.Queue), books.Desk.Kinds.NumberOf(key.Kind));
-        var share = tree.SettingsOf(node).Quotas.First(quota => quota.Kind == key.Kind).Nominal;
-        var used = tree.IsQueue(node)
-            ? quotas.HeldBy(node, kind)
-            : Enumerable.Range(tree.FirstChildOf(node), tree.ChildrenOf(node)).Sum(one => quotas.BorrowedBy(one, kind));
+        var key = share.Quota;
+        if (key.Role == ShareRole.Nominal) return share with { Unused = share.Amount };
+        if (key.Role == ShareRole.Budget)
+        {
+            var spent = books.Usage.Of(new TenantId(key.Queue))?.SpentUsdMicros ?? 0;
+            return share with { Unused = share.Amount - (long)Math.Ceiling(spent) };
+        }
 
-        // A share that is lent and cannot be reclaimed counts as used.
-        var canReclaim = tree.SettingsOf(node).Reclaim == ReclaimPolicy.Any;
-        return Math.Min(share - used, canReclaim ? QuotaBook.Unlimited : quotas.Unused(node, kind));
+        var (tree, quotas) = (books.Desk.Tree, books.Desk.QuotasOf(key.IsFirm));
+        var (node, kind) = (tree.Find(key.Queue), books.Desk.Kinds.NumberOf(key.Kind));
+        var unused = quotas.UnusedOf(key.Role, node, kind) + share.Amount - Usable(share);
+
+        // Work beyond what a queue keeps counts against the limits above it.
+        var isCovered = key.Role == ShareRole.Kept;
+        for (var at = node; isCovered && at > QueueTree.Root; at = tree.ParentOf(at))
+        {
+            isCovered = quotas.UnusedOf(ShareRole.Limit, at, kind) >= unused;
+        }
+
+        return share with { Unused = unused, IsExceeded = share.Amount < share.Floor || (unused < 0 && !isCovered) };
     }
 
-    /// <summary>By how much a transfer exceeds the known one; 0 if it is of no quota of this region.</summary>
+    /// <summary>When the shares for waiting work will be here at the latest; null if its queue needs none.</summary>
+    public DateTimeOffset? ArriveBy(in Asker asker, DateTimeOffset now) =>
+        Order is null || Layout?.Tops.Contains(books.Desk.Tree.TopOf(asker.Queue)) != true ? null
+        : Order.ServedElsewhere.Contains(asker.Task.Job) ? now + books.Settings.RegionBeatEvery
+        : asker.Since + (books.Settings.RegionBeatEvery * BeatsToArrive);
+
+    /// <summary>By how much a transfer exceeds the known one; 0 if it is not one of this region.</summary>
     public long Increase(ShareTransfer told) =>
-        (told.From == books.Self) == (told.To == books.Self) || !Quotas.Contains(told.Quota) ? 0
+        (told.From == books.Self) == (told.To == books.Self) || told.Quota.Regions != _regions
+        || (told.Quota.Role == ShareRole.Undivided && !IsUndivided(told.Quota)) ? 0
         : told.Amount - (Transfers.FirstOrDefault(known => IsSame(known, told))?.Amount ?? 0);
 
-    public void Record(ShareTransfer transfer) => books.Tenure.Row = books.Tenure.Row with
+    public void Record(ShareTransfer transfer)
     {
-        ShareTransfers = [.. Transfers.Where(one => !IsSame(one, transfer) && Quotas.Contains(one.Quota)), transfer],
+        books.Tenure.Row = books.Tenure.Row with
+        {
+            ShareTransfers = Transfers.RemoveAll(one => IsSame(one, transfer)).Add(transfer),
+        };
+        if (transfer.Quota.Role == ShareRole.Undivided) _settings = null;
+    }
+
+    public void Settle(IEnumerable<ShareAmount> totals) => books.Tenure.Row = books.Tenure.Row with
+    {
+        SettledShares = [.. totals.Concat(books.Tenure.Row.SettledShares.OrEmpty()).DistinctBy(one => one.Quota)],
     };
 
     private static bool IsSame(ShareTransfer a, ShareTransfer b) => (a.From, a.To, a.Quota) == (b.From, b.To, b.Quota);
 
-    private FleetQuotaKey KeyOf(QueueSettings queue, QuotaSettings quota) =>
+    private long AmountOf(FleetQuotaKey key, long first) => first + _gained.GetValueOrDefault(key);
+
+    /// <summary>A new limit withholds nothing, but is not settled.</summary>
+    private long Withheld(ShareStatus share) => share.Quota.Role is not (ShareRole.Kept or ShareRole.Limit) ? 0
+        : _settled.TryGetValue(share.Quota, out var before) ? before - share.Total
+        : share.Total;
+
+    private long Usable(ShareStatus share) =>
+        Math.Max(share.Floor, share.Amount - (_settled.ContainsKey(share.Quota) ? Withheld(share) : 0));
+
+    private FleetQuotaKey UndividedKeyOf(QueueSettings queue, QuotaSettings quota) =>
         new(queue.Name, quota.Kind, quota.Fleet ?? 0, _regions);
 
-    private QuotaSettings Moved(QueueSettings queue, QuotaSettings quota)
-    {
-        var key = KeyOf(queue, quota);
-        var net = Transfers.Where(one => one.Quota == key).Sum(one => one.To == books.Self ? one.Amount : -one.Amount);
-        return quota with { Nominal = Math.Clamp(quota.Nominal + net, 0, key.Total) };
-    }
+    private bool IsUndivided(FleetQuotaKey key) => books.Settings.Queues.OrEmpty().Any(
+        queue => queue.Quotas.OrEmpty().Any(quota => quota.FollowsDemand && UndividedKeyOf(queue, quota) == key));
+
+    private long FirstOf(QueueSettings queue, QuotaSettings quota) =>
+        Math.Clamp(AmountOf(UndividedKeyOf(queue, quota), quota.Nominal), 0, quota.Fleet ?? 0);
 }

@@ -78,6 +78,10 @@ internal sealed class ModelOptions(RegionBooks books)
         return all;
     }
 
+    /// <summary>Whether the models that have a ready node could hold the work if nothing else ran.</summary>
+    public bool CouldRunOnReady(TaskShape shape, int members) => shape.RolesOf(members).All(role => role.Count
+        <= Of(role.Shape).Where(one => one.Nodes.Any(node => node.Phase == NodePhase.Ready)).Sum(one => one.Members));
+
     public ModelOption[] Of(TaskShape shape)
     {
         var (plain, version) = (shape.Plain, books.Ledger.Respecified + books.Ledger.LostOrBack);

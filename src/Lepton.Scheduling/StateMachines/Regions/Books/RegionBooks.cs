@@ -179,7 +179,9 @@ internal sealed class RegionBooks
         Picker.Weigh();
         Ledger.Rentable.Take(Self, Buddies.IsStandIn ? [] : next.Pools);
         var before = Desk.Tree;
-        Flights.ChangeQueues(FleetShares.Queues, QueueOf);
+        FleetShares.Configure();
+        Desk.Limits = FleetShares.Limits();
+        Flights.ChangeQueues(FleetShares.Queues(), QueueOf);
         Queue.TakeOrders(next.Queues);
         Holds.ChangeQueues(before);
         Peers.Freed();      // what had no chance may have one

@@ -27,14 +27,14 @@ internal sealed class UsageNews(QueueDesk desk, Admission admission)
     public bool IsStale(DateTimeOffset now) => Totals is not null && now - _appliedAt > TimeSpan.FromMinutes(1);
 
     /// <returns>Whether other teams are held than before.</returns>
-    public bool Apply(RegionSettings settings, DateTimeOffset now)
+    public bool Apply(RegionSettings settings, IEnumerable<TeamBudget> budgets, DateTimeOffset now)
     {
         _appliedAt = now;
         var month = TeamBudget.MonthOf(now);
         var spent = (Totals?.Month >= month ? Totals.Spent : []).ToDictionary(one => one.Team, one => one.UsdMicros);
         Budgets =
         [
-            .. settings.Budgets.OrEmpty().Select(budget =>
+            .. budgets.Select(budget =>
                 new BudgetState(budget, spent.GetValueOrDefault(budget.Team.Value), month.AddMonths(1))),
         ];
         HeldTeams = Budgets.RemoveAll(state => !state.Holds);

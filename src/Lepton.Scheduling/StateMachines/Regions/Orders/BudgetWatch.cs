@@ -12,17 +12,18 @@ internal sealed class BudgetWatch(RegionBooks books, OrderDesk orders)
 {
     public DateTimeOffset? Next { get; private set; }
 
-    public Ack Take(UsageTotals totals, Moment now, Effects effects)
+    public Reply Take(UsageTotals totals, Moment now, Effects effects)
     {
         books.Usage.Hear(totals);
         Follow(now, effects);
-        return Ack.Done;
+        var moving = books.Usage.Budgets.RemoveAll(state => !state.Budget.FollowsUse);
+        return moving.IsEmpty ? Ack.Done : new BudgetShares(books.FleetShares.WithSpending(moving));
     }
 
     /// <summary>Applies the totals and the settings as they are now.</summary>
     public void Follow(Moment now, Effects effects)
     {
-        if (!books.Usage.Apply(books.Settings, now.At)) return;
+        if (!books.Usage.Apply(books.Settings, books.FleetShares.Budgets(), now.At)) return;
         Next = now.At;
         books.Agenda.PlanSoon(now, effects);
     }

@@ -1,121 +1,141 @@
 using Lepton.Model;
-using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Queueing;
-using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
-/// <summary>Reports the demand for fleet quotas to the coordinator, and gives and takes their shares.</summary>
-internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, BudgetWatch budgets)
+/// <summary>Reports the region's shares to the coordinator, and carries out its part of the plan.</summary>
+internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, Commit commit, BudgetWatch budgets)
 {
-    /// <summary>So many jobs of a queue are looked at.</summary>
-    private const int MostJobs = 256;
+    /// <summary>An order expires after so many heartbeats. The region then uses the shares that it has.</summary>
+    private const int BeatsOfOrder = 10;
 
     private readonly FleetShares _shares = books.FleetShares;
-    private readonly QueueDesk _desk = books.Desk;
+    private readonly ShareUses _uses = new(books, searches);
+    private readonly ShareRequests _requests = new(books, searches);
+    private (long Number, DateTimeOffset At, bool IsOpen) _report;
+    private DateTimeOffset _awaitsUntil, _orderedUntil, _recallsUntil;
+    private RegionSettings? _settings;
 
     /// <summary>Applies the stored transfers, before any task is counted.</summary>
-    public void Restore()
+    public void Restore(Moment now)
     {
-        if (!_shares.Transfers.IsEmpty) books.Take(books.Settings);
+        _shares.Configure();
+        if (_shares.Layout is null) return;
+
+        // A restored store may lack transfers that other regions have stored.
+        if (books.Tenure.Epoch.Value > 1) _recallsUntil = now.At + (books.Settings.RegionBeatEvery * BeatsOfOrder);
+        Expire(now);
+        books.Take(books.Settings);
     }
 
-    public Reply Report(Moment now) => !books.Tenure.MayStart || !books.Peers.UsesClaims
-        ? new Busy(books.Settings.ResendFirst)
-        : new ShareReport(
-            books.Self, books.Fleet.Regions, [.. _shares.Quotas.Select(key => StateOf(key, now))], _shares.Transfers);
+    public Reply Report(AskShares ask, Moment now)
+    {
+        if (!books.Tenure.MayStart || !books.Peers.UsesClaims) return new Busy(books.Settings.ResendFirst);
+        var report = new ShareReport(books.Self, books.Fleet.Regions, [], _shares.Transfers);
+        if (ask.Elsewhere.IsDefault || _shares.Layout is not { } layout) return report;
+        _report = (_report.Number + 1, now.At, true);
+        books.Desk.Count(books.Ledger);
+        var position = new SharePosition(
+            (books.Tenure.Epoch, _report.Number),
+            books.Settings.Queues.OrEmpty(),
+            layout.Kinds,
+            _uses.Capacity(),
+            [.. _shares.All.Select(_shares.WithUse)],
+            _uses.All(now),
+            _requests.All(ask.Elsewhere, _uses, now));
+        return report with
+        {
+            Position = position with { CanRent = !books.Ledger.Rentable.IsEmpty, ActiveTeams = _uses.ActiveTeams() },
+        };
+    }
 
-    /// <summary>Lowers this region's shares. A share that it has begun to use since its report stays.</summary>
+    /// <summary>Only the first order that answers the last report counts, so an outdated leader does no harm.</summary>
     public Reply Give(GiveShares order, Moment now, Effects effects)
     {
         if (!books.Tenure.MayStart) return new Busy(books.Settings.ResendFirst);
-        foreach (var transfer in order.Transfers.OrEmpty())
+        var until = _report.At + (books.Settings.RegionBeatEvery * BeatsOfOrder);
+        if (!_report.IsOpen || order.Stamp != (books.Tenure.Epoch, _report.Number) || until <= now.At) return Ack.Done;
+        var (row, before) = (books.Tenure.Row, _shares.Order?.Ceilings ?? []);
+        (_report.IsOpen, _orderedUntil, _shares.Order) = (false, until, order);
+        var unused = _shares.All.Select(_shares.WithUse)
+            .ToDictionary(one => one.Quota, one => Math.Min(one.Unused, one.Amount - one.Floor));
+        foreach (var known in order.Stored.Concat(order.Inherited.Where(one => IsLost(one.From, now))))
         {
-            if (transfer.From != books.Self || !books.Fleet.Regions.Contains(transfer.To)) continue;
-            var more = _shares.Increase(transfer);
-            if (more > 0 && more <= _shares.Unused(transfer.Quota)) Apply(transfer, now, effects);
+            if (_shares.Increase(known) is not (> 0 and var more)) continue;
+            if (known.From == books.Self) unused[known.Quota] = unused.GetValueOrDefault(known.Quota) - more;
+            _shares.Record(known);
         }
 
+        foreach (var transfer in order.Transfers.Where(one => one.From == books.Self))
+        {
+            var more = _shares.Increase(transfer);
+            if (more <= 0 || more > unused.GetValueOrDefault(transfer.Quota)) continue;
+            unused[transfer.Quota] -= more;
+            _shares.Record(transfer);
+        }
+
+        if (!order.Settled.IsEmpty) _shares.Settle(order.Settled);
+        var isStored = !ReferenceEquals(row, books.Tenure.Row);
+        if (isStored) effects.Save();
+        if (Expire(now) || isStored || !before.SequenceEqual(order.Ceilings)) Apply(now, effects);
+        if (!order.Stops.IsEmpty) commit.Apply(_uses.Nominate(order.Stops, now), now, effects);
         return Ack.Done;
     }
 
-    /// <summary>Takes what a region has given. After a restore, this also recalls what that region was given.</summary>
+    /// <summary>Takes the transfers of 0.4.0 that a region tells.</summary>
     public void Hear(RegionId region, Moment now, Effects effects)
     {
         foreach (var transfer in books.Peers.Find(region)?.Summary?.Load?.Transfers.OrEmpty() ?? [])
         {
             var isItsOwn = transfer.From == region || transfer.To == region;
-            if (isItsOwn && _shares.Increase(transfer) > 0) Apply(transfer, now, effects);
+            if (!isItsOwn || transfer.Quota.Role != ShareRole.Undivided || _shares.Increase(transfer) <= 0) continue;
+            _shares.Record(transfer);
+            effects.Save();
+            Apply(now, effects);
         }
     }
 
-    private void Apply(ShareTransfer transfer, Moment now, Effects effects)
+    /// <summary>Follows the time, the settings, and the lease of the region's own buddy jobs.</summary>
+    public void Review(Moment now, Effects effects)
     {
-        _shares.Record(transfer);
-        effects.Save();
+        if (_shares.Layout is null) return;
+        if (!ReferenceEquals(_settings, books.Settings)) effects.Save();
+        if (Expire(now)) Apply(now, effects);
+    }
+
+    /// <returns>Whether the region may use other shares than before.</returns>
+    private bool Expire(Moment now)
+    {
+        var before = (_shares.Order?.Ceilings.Length ?? 0, _shares.AwaitsOrder, _shares.IsFrozen);
+        if (!ReferenceEquals(_settings, books.Settings))
+        {
+            (_settings, _report.IsOpen) = (books.Settings, false);
+            _awaitsUntil = now.At + (books.Settings.RegionBeatEvery * BeatsOfOrder);
+        }
+
+        // The holder of the buddy jobs inherits the shares only after this lease has ended.
+        var leases = books.Tenure.Row.BuddyLeases.OrEmpty().Select(one => (one.Region, one.Until))
+            .Concat(books.Buddies.Leases.Select(one => (Region: one.Key, Until: one.Value)))
+            .Where(one => one.Region == books.Self && one.Until != default).ToList();
+        var isHome = books.Buddies.HeldSince != Epoch.None && leases.Exists(one => one.Until > now.At);
+        if (_orderedUntil <= now.At) _shares.Order = null;
+        _shares.AwaitsOrder = _shares.Order is not null || now.At < _awaitsUntil;
+        _shares.IsFrozen = _shares.Order is null && ((leases.Count > 0 && !isHome) || now.At < _recallsUntil);
+        return before != (_shares.Order?.Ceilings.Length ?? 0, _shares.AwaitsOrder, _shares.IsFrozen);
+    }
+
+    private bool IsLost(RegionId home, Moment now) => books.Peers.Find(home) is { } peer
+        && books.Peers.IsDelegationLost(peer, now.At) && peer.Summary is null or { Load.TakesStandIns: true };
+
+    private void Apply(Moment now, Effects effects)
+    {
         books.Take(books.Settings);
         searches.ChangeQuotas();
         budgets.Follow(now, effects);
         books.Agenda.PlanSoon(now, effects);
-    }
-
-    private ShareState StateOf(FleetQuotaKey key, Moment now)
-    {
-        var (tree, kind) = (_desk.Tree, _desk.Kinds.NumberOf(key.Kind));
-        var rentable = books.Ledger.Rentable.IsEmpty ? 0 : key.Total;
-        var total = (kind < _desk.Totals.Length ? _desk.Totals[kind] : 0) + rentable;
-        var tops = Enumerable.Range(tree.FirstChildOf(QueueTree.Root), tree.ChildrenOf(QueueTree.Root)).ToList();
-        var demands = tree.Queues.Where(queue => IsUnder(queue, tree.Find(key.Queue)))
-            .SelectMany(queue => DemandsOf(queue, kind, now));
-        return new(
-            key,
-            _shares.Unused(key),
-            total - tops.Sum(top => _desk.Quotas.NominalOf(top, kind)),
-            total - rentable - tops.Sum(top => _desk.Quotas.HeldBy(top, kind)),
-            _desk.Quotas.NominalOf(tree.Find(key.Queue), kind),
-            [.. demands]);
-    }
-
-    private bool IsUnder(int node, int above) =>
-        node == above || (node > QueueTree.Root && IsUnder(_desk.Tree.ParentOf(node), above));
-
-    private IEnumerable<ShareDemand> DemandsOf(int queue, int kind, Moment now) =>
-        from line in (books.Queue.LinesOf(_desk.Tree.NameOf(queue))?.Rows ?? [])
-            .Where(one => one is not { Count: 0, Claims: null }).Take(MostJobs)
-        from want in WantsOf(line, now)
-        where want.Count > 0 && CouldRun(want.Shape, want.Members)
-        let each = books.Admission.Charges(want.Shape, queue, want.Members).Max(all => all.ElementAtOrDefault(kind))
-        where each > 0
-        group want.Count by (line.Key, each, want.IsSurplus) into same
-        let key = same.Key.Key
-        select new ShareDemand(
-            key.Job, same.Key.IsSurplus ? int.MinValue : key.Priority, key.SubmittedAt, same.Key.each, same.Sum());
-
-    private bool CouldRun(TaskShape shape, int members) =>
-        shape.Allows(books.Self) && !books.Admission.IsClosedTo(shape) && shape.RolesOf(members).All(role =>
-            role.Count - books.Ledger.Rentable.MostOf(role.Shape) <= books.Models.Of(role.Shape).Sum(on => on.Members));
-
-    private IEnumerable<(TaskShape Shape, int Members, int Count, bool IsSurplus)> WantsOf(QueueLine line, Moment now)
-    {
-        foreach (var wait in new CapacityWaits(books).In(line, now))
-        {
-            yield return wait.IsGang ? (wait.Shape, wait.Tasks, 1, false) : (wait.Shape, 1, wait.Tasks, false);
-        }
-
-        foreach (var entry in line.Claims?.Values.AsEnumerable() ?? [])
-        {
-            yield return (entry.Shape, entry.Claim!.LeastMembers, 1, entry.Run!.IsSurplus);
-        }
-
-        foreach (var group in line.Own?.Groups.Where(one => one is { UnderWay: > 0, Template.Elastic: not null }) ?? [])
-        {
-            var more = Math.Min(group.Template.Elastic!.Max, group.Group.Count - group.Settled) - group.UnderWay;
-            yield return (group.ShapeOf(group.Group.First), 1, more, true);
-        }
     }
 }

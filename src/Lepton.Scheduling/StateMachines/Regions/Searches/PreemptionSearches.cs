@@ -21,6 +21,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
     private List<RunningTask>? _running;
     private (long, long) _runningAt;
     private Summary? _summary;
+    private QuotaBook? _assumed;
     private Moment _now;
 
     /// <summary>The work done so far, in visits of a task or a node.</summary>
@@ -64,6 +65,15 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
         BeginPass(now);
         using var view = books.Holds.Quota.SeenBy(asker, shape, now.At, toPreempt: true);
         return Cheapest(Open(shape, asker, new(asker.Queue, asker.Priority, []), null), asker).Found;
+    }
+
+    /// <summary>Begins the searches of a request as if the region had other quotas.</summary>
+    public List<OpenSearch> OpenWith(QuotaBook quotas, TaskShape shape, Asker asker, bool onlyReclaims)
+    {
+        _assumed = quotas;
+        var open = Open(shape, asker, new(asker.Queue, asker.Priority, []) { OnlyReclaims = onlyReclaims }, null);
+        _assumed = null;
+        return open;
     }
 
     /// <summary>Begins one search for each model with a quota of its own, and one for all other models.</summary>
@@ -233,7 +243,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
         var gone = before.Count == 0 ? null : Subtract(before, sites);
         if (gone is not null) running = running.FindAll(one => !one.Parts.Any(part => gone.Contains(part.Task)));
         var search = new VictimSearch(
-            _desk.Tree, _desk.Quotas.Planned, Rules, preemptor, running, sites, [.. _desk.Totals], _now.At,
+            _desk.Tree, _assumed ?? _desk.Quotas.Planned, Rules, preemptor, running, sites, [.. _desk.Totals], _now.At,
             plan is null ? site => _sites.Match(shape, site, gone) : null);
         Steps += search.Steps + books.Ledger.Nodes.Count;
 

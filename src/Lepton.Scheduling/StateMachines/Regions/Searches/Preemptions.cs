@@ -79,6 +79,12 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         }
 
         if (predecessor is null && held is null && !Searches.MightSucceed(asker)) yield break;
+        if (held is null && books.FleetShares.ArriveBy(asker, now.At) is { } sharesAt && sharesAt > now.At)
+        {
+            books.Agenda.WakeFor(sharesAt);
+            yield break;
+        }
+
         var continues = _open?.Request == request && _open?.State == State;
         if (!(continues ? budget.AllowsMore(request) : budget.Allows(request))) yield break;
         var preemptor = new Preemptor(asker.Queue, asker.Priority, [])

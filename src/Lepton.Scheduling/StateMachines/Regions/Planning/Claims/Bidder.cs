@@ -80,17 +80,9 @@ internal sealed class Bidder(
     }
 
     /// <summary>Whether the ready nodes and the quota could hold the work if nothing else ran.</summary>
-    public bool CouldRun(TaskShape shape, in Asker asker)
-    {
-        if (!shape.Allows(books.Self) || books.Admission.IsClosedTo(shape)) return false;
-        foreach (var role in shape.RolesOf(asker.Members))
-        {
-            var ready = books.Models.Of(role.Shape).Where(one => one.Nodes.Any(node => node.Phase == NodePhase.Ready));
-            if (ready.Sum(model => model.Members) < role.Count) return false;
-        }
-
-        return books.Admission.Beyond(shape, asker.Queue, asker.Members) is null;
-    }
+    public bool CouldRun(TaskShape shape, in Asker asker) => shape.Allows(books.Self)
+        && !books.Admission.IsClosedTo(shape) && books.Models.CouldRunOnReady(shape, asker.Members)
+        && books.Admission.Beyond(shape, asker.Queue, asker.Members) is null;
 
     private void Search(BidState state, TaskShape shape, Asker asker, Moment now, Effects effects)
     {

@@ -1,0 +1,135 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Coordinating.Shares;
+
+/// <summary>Turns a plan into one order for each region.</summary>
+internal sealed class ShareOrders
+{
+    private readonly ShareWorld _world;
+    private readonly SharePlan _plan;
+    private readonly ILookup<int, ShareTransfer> _transfers;
+    private readonly ILookup<int, ShareAmount> _ceilings;
+
+    public ShareOrders(ShareWorld world, SharePlan plan)
+    {
+        (_world, _plan) = (world, plan);
+        new ShareTargets(world, plan).Set();
+        _transfers = (from pool in world.Pools
+                      from move in pool.Moves()
+                      select (move.From, Transfer: More(pool, Name(move.From), Name(move.To), move.Amount)))
+            .ToLookup(one => one.From, one => one.Transfer);
+        _ceilings = Ceilings().GroupBy(one => (one.Region, one.Quota), one => one.Most)
+            .ToLookup(same => same.Key.Region, same => new ShareAmount(same.Key.Quota, same.Min()));
+    }
+
+    /// <summary>Whether some region gives a share, so that the next plan should follow soon.</summary>
+    public bool HasTransfers => _transfers.Count > 0;
+
+    /// <param name="mayStop">Whether victims may be stopped for a job.</param>
+    public GiveShares For(int region, Predicate<JobId> mayStop) => new([.. _transfers[region]])
+    {
+        Stamp = _world.Reports[region].Position!.Stamp,
+        Stored = _world.Unheard[region],
+        Ceilings = [.. _ceilings[region]],
+        Stops = [.. from one in _plan.Stops where one.Region == region && mayStop(one.Stop.For.Job) select one.Stop],
+        ServedElsewhere =
+        [
+            .. _plan.Awaited.Except(_plan.Starts.Where(one => one.At.Region == region)
+                .Select(one => one.Waiter.Request.First.Job)),
+        ],
+        Settled =
+        [
+            .. from pool in _world.Pools
+               where pool.Shares[region] is { IsUnsettled: true } && IsSettled(pool)
+               select new ShareAmount(pool.Key, pool.Shares[region]!.Total),
+        ],
+        Spent =
+        [
+            .. from pool in _world.Pools
+               where pool.Key.Role == ShareRole.Budget
+               let others = pool.Shares.Where((_, at) => at != region)
+               select new ShareAmount(pool.Key, others.Sum(share => share?.Amount - share?.Unused ?? 0)),
+        ],
+    };
+
+    /// <summary>What a region's successor gets: all that the reporting regions do not have.</summary>
+    public ImmutableArray<ShareTransfer> Inheritance(RegionId lost, RegionId holder) =>
+    [
+        .. from pool in _world.Pools
+           where pool.Key.Role != ShareRole.Budget && pool.Shares.All(share => share is { IsUnsettled: false })
+           let missing = pool.Shares.Min(share => share!.Total) - pool.Amounts.Sum()
+           where missing > 0
+           select More(pool, lost, holder, missing),
+    ];
+
+    /// <summary>What the other regions hold of each fleet quota, with the guarantees that are out of reach.</summary>
+    public ImmutableArray<QueueUse> Elsewhere(int region) =>
+    [
+        .. from holder in _world.Holders
+           where holder.Region != region && holder.Use.State != ShareUseState.Leaving
+           where !_world.IsRegional(holder.Queue)
+           from kind in _world.Kinds
+           group holder.Use.Count * holder.Amounts[kind] by (holder.Use.Queue, kind) into same
+           select new QueueUse(same.Key.Queue, _world.Desk.Kinds.NameOf(same.Key.kind), same.Sum(), null),
+        .. from pool in _world.Pools
+           where pool.Key.Role == ShareRole.Nominal && pool.Shares[region]?.Total > pool.Sum
+           select new QueueUse(pool.Key.Queue, pool.Key.Kind, pool.Shares[region]!.Total - pool.Sum, null),
+    ];
+
+    private static bool IsSettled(SharePool pool) => pool.Shares.OfType<ShareStatus>().ToList() is var all
+        && all.TrueForAll(share => !share.IsExceeded && share.Total == all[0].Total) && pool.Sum <= all[0].Total;
+
+    private RegionId Name(int region) => _world.Reports[region].Region;
+
+    private ShareTransfer More(SharePool pool, RegionId from, RegionId to, long amount) =>
+        new(pool.Key, from, to, _world.Given(pool.Key, from, to) + amount);
+
+    private FleetQuotaKey CeilingOf(int node, int kind, bool isFirm) => _world.Pools[0].Key with
+    {
+        Queue = _world.Tree.NameOf(node),
+        Kind = _world.Desk.Kinds.NameOf(kind).ToUpperInvariant(),
+        Role = ShareRole.Ceiling,
+        IsFirm = isFirm,
+    };
+
+    private IEnumerable<(int Region, FleetQuotaKey Quota, long Most)> Ceilings()
+    {
+        foreach (var ((region, quota), most) in _plan.Awaiting) yield return (region, quota, most);
+
+        // Without its guarantee, a start would count as a borrower, and others could go first.
+        foreach (var here in _plan.Starts.GroupBy(one => (one.At.Region, Top: _world.Tree.TopOf(one.Waiter.Queue))))
+        {
+            var (region, top) = here.Key;
+            foreach (var kind in _world.Kinds.Where(kind => _world.Tree.ChildrenOf(top) > 0 && here.Any(one =>
+                _world.PoolOf(ShareRole.Nominal, false, one.Waiter.Queue, kind) is { } pool
+                && pool.Targets[region] > pool.Amounts[region] && one.At.Amounts[kind] > 0)))
+            {
+                var most = _plan.Use.HeldBy(region, top, kind) - here.Sum(one => one.At.Amounts[kind]);
+                yield return (region, CeilingOf(top, kind, false), most);
+            }
+        }
+
+        // A region that still uses a share that it is to give must not use it again.
+        foreach (var pool in _world.Pools.Where(pool => pool.Key.Role is ShareRole.Kept or ShareRole.Limit))
+        {
+            var (node, kind) = (_world.Tree.Find(pool.Key.Queue), _world.Desk.Kinds.NumberOf(pool.Key.Kind));
+            for (var region = 0; region < pool.Targets.Length; region++)
+            {
+                if (pool.Targets[region] >= pool.Amounts[region] - Math.Max(0, pool.Unused(region))) continue;
+                var most = _plan.Use.HeldBy(region, node, kind, pool.Key.IsFirm);
+                yield return (region, pool.Key with { Role = ShareRole.Ceiling }, most);
+            }
+        }
+
+        foreach (var (region, queue, kind, isFirm, mayOwn) in _plan.Reservations.CalledBack())
+        {
+            var starts = _plan.Starts.Exists(one => (one.At.Region, one.Waiter.Queue) == (region, queue))
+                || _world.Holders.Any(one => (one.Region, one.Queue, one.Use.IsHeld) == (region, queue, true));
+            var nominal = mayOwn ? _world.PoolOf(ShareRole.Nominal, false, queue, kind) : null;
+            var owned = nominal?.Shares[region]?.Floor + nominal?.Targets[region] ?? 0;
+            var most = Math.Max(owned, starts ? _plan.Use.HeldBy(region, queue, kind, isFirm) : 0);
+            yield return (region, CeilingOf(queue, kind, isFirm), most);
+        }
+    }
+}

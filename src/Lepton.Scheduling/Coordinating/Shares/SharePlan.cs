@@ -1,0 +1,204 @@
+using Lepton.Model;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.FairShare;
+
+namespace Lepton.Scheduling.Coordinating.Shares;
+
+/// <summary>One waiting task or gang that the plan lets start in a region, or reserves quota for.</summary>
+internal sealed record PlannedStart(Waiter Waiter, Opening At)
+{
+    public void Charge(PlannedUse use, int times) =>
+        use.Charge(At.Region, Waiter.Queue, At.Amounts, Waiter.Request.IsFirm, times);
+}
+
+/// <summary>Decides which waiting work starts where, as one region with all nodes and the whole quota would.</summary>
+/// <remarks>
+/// Work is served in the order of <see cref="Precedence"/>: on free nodes, then with victims, then on rented machines.
+/// The first job of a queue that cannot start reserves quota. The shares follow from the result.
+/// </remarks>
+internal sealed class SharePlan
+{
+    /// <summary>A plan serves so many tasks and gangs. The others follow in the next plans.</summary>
+    private const int MostStarts = 2048;
+
+    private readonly ShareWorld _world;
+    private readonly ShareVictims _victims;
+    private readonly Precedence _precedence;
+
+    /// <param name="choose">Picks among so many regions that could take a task; null takes the best one.</param>
+    public SharePlan(ShareWorld world, RegionSettings settings, DateTimeOffset now, Func<int, int>? choose = null)
+    {
+        (_world, Use, _precedence) = (world, new(world), new(world.Desk));
+        _victims = new(world, Use);
+        Reservations = new(world, Use, _victims, settings, now);
+        foreach (var holder in world.Holders) Use.Charge(holder, holder.Staying);
+        var lines = world.Waiters().OrderBy(waiter => waiter.Contender.Place).GroupBy(waiter => waiter.Queue)
+            .Select(line => new Queue<Waiter>(line)).ToList();
+        var order = Comparer<Queue<Waiter>>.Create(Compare);
+        foreach (var line in lines) FindSmallest(line);
+        while (Starts.Count < MostStarts && lines.Min(order) is { } line)
+        {
+            var waiter = line.Peek();
+            var isServed = Serve(waiter, choose);
+            if (!isServed) Reservations.Add(waiter);
+            if (!isServed || --waiter.Left == 0) line.Dequeue();
+            if (line.Count == 0) lines.Remove(line);
+        }
+    }
+
+    public PlannedUse Use { get; }
+
+    public List<PlannedStart> Starts { get; } = [];
+
+    public ShareReservations Reservations { get; }
+
+    public int VictimCount { get; private set; }
+
+    /// <summary>The victims that no region would stop by itself, because another one needs their quota.</summary>
+    public List<(int Region, ShareStop Stop)> Stops { get; } = [];
+
+    /// <summary>The jobs with a start whose shares have not arrived.</summary>
+    public HashSet<JobId> Awaited { get; } = [];
+
+    /// <summary>The most that a region may hold until the shares of its next start have arrived.</summary>
+    public Dictionary<(int Region, FleetQuotaKey Quota), long> Awaiting { get; } = [];
+
+    private static bool IsFree(Stage stage) => stage is Stage.Free or Stage.FreeAfterHolds or Stage.FreeAfterStops;
+
+    private static void FindSmallest(Queue<Waiter> line)
+    {
+        Waiter? least = null;
+        foreach (var one in line.Reverse().Where(one => !one.Request.IsSurplus))
+        {
+            one.Smallest = least = least?.Openings[0].Amounts.Sum() < one.Openings[0].Amounts.Sum() ? least : one;
+        }
+    }
+
+    /// <summary>A queue goes before a borrower also if only its later work is within its quota.</summary>
+    private int Compare(Queue<Waiter> first, Queue<Waiter> second)
+    {
+        var (a, b) = (first.Peek(), second.Peek());
+        var byQuota = Owns(b, a).CompareTo(Owns(a, b));
+        return byQuota != 0 ? byQuota
+            : a.Request.IsSurplus != b.Request.IsSurplus ? a.Request.IsSurplus.CompareTo(b.Request.IsSurplus)
+            : _precedence.Compare(a.Contender, b.Contender);
+
+        bool Owns(Waiter one, Waiter other) =>
+            one.Smallest is { } smallest && _precedence.OwnsAgainst(smallest.Contender, other.Contender);
+    }
+
+    private bool Serve(Waiter waiter, Func<int, int>? choose)
+    {
+        var ways = from stage in Enum.GetValues<Stage>()
+                   from at in waiter.Openings.OrderBy(at => Rank(waiter, at, stage))
+                   select (Stage: stage, At: at);
+        if (choose is not null && ways.Where(way => Fits(way.Stage, way.At)).DistinctBy(way => way.At).ToList() is
+            [_, _, ..] some)
+        {
+            ways = [some[choose(some.Count)]];
+        }
+
+        foreach (var (stage, at) in ways)
+        {
+            if (!Try(waiter, at, stage)) continue;
+            if (IsFree(stage) && at.Free != int.MaxValue) at.Free--;
+            Start(new(waiter, at));
+            return true;
+        }
+
+        return false;
+
+        bool Fits(Stage stage, Opening at)
+        {
+            var fits = Try(waiter, at, stage);
+            _victims.Undo();
+            return fits;
+        }
+    }
+
+    /// <summary>Victims that can stop now come first, then regions that have the shares, then the job's own.</summary>
+    private (bool, int, int, bool, bool) Rank(Waiter waiter, Opening at, Stage stage)
+    {
+        var victims = stage is Stage.Victims or Stage.Stops && at.Offer.Victims is [var first, ..] ? first : [];
+        var lacks = Use.PoolsOf(waiter.Queue, at.Amounts, waiter.Request.IsFirm).Any(one =>
+            one.Pool.Key.Role == ShareRole.Limit && one.Pool.Sum > 0
+            && Use.Need(one.Pool, one.Node, one.Kind, at.Region) + at.Amounts[one.Kind] > one.Pool.Amounts[at.Region]);
+        return (
+            victims.Any(one => one.State == ShareUseState.Protected),
+            victims.Select(one => one.Queue == waiter.Request.Queue ? one.Priority + 1 : 0).DefaultIfEmpty().Max(),
+            victims.Length,
+            lacks,
+            _world.Reports[at.Region].Region != waiter.Request.First.Owner);
+    }
+
+    /// <summary>On success, the victims stay chosen.</summary>
+    private bool Try(Waiter waiter, Opening at, Stage stage)
+    {
+        var hasNodes = stage switch
+        {
+            _ when IsFree(stage) => at.Free > 0 && HasCapacity(at),
+            Stage.Rented => at.Offer.CanRent,
+            _ => _victims.TakeOnNodes(waiter, at) && HasCapacity(at),
+        };
+        var fits = hasNodes && Reservations.Beside(
+            waiter,
+            at,
+            () => stage switch
+            {
+                Stage.FreeAfterHolds => _victims.TakeForLimits(waiter, at, ShareUseState.Held),
+                >= Stage.FreeAfterStops => _victims.TakeForLimits(waiter, at, ShareUseState.Protected),
+                _ => Use.Lacking(waiter, at).Count == 0,
+            },
+            toPreempt: stage is not (Stage.Free or Stage.Rented));
+        if (!fits) _victims.Undo();
+        return fits;
+    }
+
+    private bool HasCapacity(Opening at) => Array.TrueForAll(_world.Kinds, kind => at.Amounts[kind] == 0
+        || Use.HeldBy(at.Region, QueueTree.Root, kind) + at.Amounts[kind] <= _world.Capacity[at.Region][kind]);
+
+    private void Start(PlannedStart start)
+    {
+        var (waiter, at, victims) = (start.Waiter, start.At, _victims.Chosen);
+        Starts.Add(start);
+        start.Charge(Use, 1);
+        foreach (var (pool, node, kind) in Use.PoolsOf(waiter.Queue, at.Amounts, waiter.Request.IsFirm))
+        {
+            if (Use.Need(pool, node, kind, at.Region) <= Math.Max(0, pool.Amounts[at.Region])) continue;
+            var before = Use.HeldBy(at.Region, node, kind, pool.Key.IsFirm) - at.Amounts[kind];
+            Awaited.Add(waiter.Request.First.Job);
+            Awaiting.TryAdd((at.Region, pool.Key with { Role = ShareRole.Ceiling }), before);
+        }
+
+        // The victims on the task's own nodes stop at the same time, so that it waits for only one grace period.
+        if (victims.Exists(one => one.Holder.Region != at.Region)
+            && !victims.Exists(one => one.Holder.Use.State == ShareUseState.Protected))
+        {
+            var request = waiter.Request;
+            Stops.AddRange(victims.Select(one => (one.Holder.Region, new ShareStop(
+                one.Holder.Use with { Task = one.Task }, request.First, request.Queue, request.Priority))));
+        }
+
+        VictimCount += victims.Count;
+        _victims.Confirm();
+    }
+
+    private enum Stage
+    {
+        Free,
+
+        /// <summary>The nodes are free, and surplus or work that has not started gives up the quota.</summary>
+        FreeAfterHolds,
+
+        /// <summary>Victims on the nodes free enough quota too.</summary>
+        Victims,
+
+        Rented,
+
+        /// <summary>The nodes are free, and victims free the quota.</summary>
+        FreeAfterStops,
+
+        /// <summary>Victims on the nodes are not enough for the quota.</summary>
+        Stops,
+    }
+}

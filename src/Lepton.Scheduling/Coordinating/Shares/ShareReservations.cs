@@ -1,0 +1,114 @@
+using Lepton.Model;
+using Lepton.Scheduling.Queueing.FairShare;
+
+namespace Lepton.Scheduling.Coordinating.Shares;
+
+/// <summary>The quota that is kept for the first job of a queue.</summary>
+/// <param name="Lends">Other queues may borrow the quota, because the job can reclaim it.</param>
+/// <param name="Starves">Later tasks have overtaken it, so they must not make its queue borrow.</param>
+internal sealed record QuotaReservation(PlannedStart Start, bool Lends, bool Starves)
+{
+    /// <summary>It waits for other tasks that cannot be preempted, so it keeps quota only from more of those.</summary>
+    public bool BindsOnlyFirm { get; init; }
+}
+
+/// <summary>Keeps later work in all regions from the quota that the first job of a queue waits for.</summary>
+internal sealed class ShareReservations(
+    ShareWorld world, PlannedUse use, ShareVictims victims, RegionSettings settings, DateTimeOffset now)
+{
+    private static readonly TimeSpan s_starvesAfter = TimeSpan.FromMinutes(1);
+
+    private readonly QuotaBook _quotas = world.Desk.Quotas;
+
+    public List<QuotaReservation> All { get; } = [];
+
+    /// <summary>The work that cannot start, with the region in which it is most likely to.</summary>
+    public List<PlannedStart> Blocked { get; } = [];
+
+    public void Add(Waiter waiter)
+    {
+        if (waiter.Request.IsSurplus) return;
+        var (queue, request) = (waiter.Queue, waiter.Request);
+        var start = new PlannedStart(waiter, waiter.Openings.MinBy(at => (!at.Reserves, at.Free == 0))!);
+        Blocked.Add(start);
+        var isDue = request.Rank < 0 || (world.Tree.MaxWaitOf(queue) is null && settings.Reservations > 0
+            && now - request.Since >= settings.ReserveAfter);
+        var ahead = All.FindAll(one => one.Start.Waiter.Queue == queue);
+        if (!isDue || ahead.Exists(one => !one.BindsOnlyFirm || request.IsFirm) || !WillHaveQuota(start)) return;
+        if (request.IsFirm && use.Lacking(waiter, start.At).Exists(one => one.Pool.Key.IsFirm))
+        {
+            All.Add(new(start, Lends: true, Starves: false) { BindsOnlyFirm = true });
+            return;
+        }
+
+        var reclaims = world.Tree.SettingsOf(queue).Reclaim == ReclaimPolicy.Any
+            && _quotas.Owns(queue, start.At.Amounts);
+        var since = request.LastStart > request.Since ? request.LastStart : request.Since;
+        var isOvertaken = world.Holders.Any(one => one.Queue == queue && one.Use.Priority <= request.Priority
+            && one.Use.LastStart > since + s_starvesAfter);
+        All.Add(new(start, reclaims && _quotas.WouldBorrow(queue, start.At.Amounts), reclaims && isOvertaken));
+    }
+
+    /// <summary>Asks a question while the reservations that bind a task count as used.</summary>
+    /// <param name="toPreempt">The task has victims, and so passes the first jobs of other queues.</param>
+    public bool Beside(Waiter waiter, Opening at, Func<bool> question, bool toPreempt)
+    {
+        var binding = All.FindAll(one => one.Start.Waiter.Queue == waiter.Queue
+            ? waiter.Request.IsFirm || !one.BindsOnlyFirm
+            : !one.Lends && !toPreempt && _quotas.WouldBorrowAcross(waiter.Queue, one.Start.Waiter.Queue, at.Amounts));
+        binding.ForEach(one => one.Start.Charge(use, 1));
+        var isBehind = binding.Exists(one => one.Starves && one.Start.Waiter.Queue == waiter.Queue);
+        var answer = !(isBehind && _quotas.WouldBorrow(waiter.Queue, at.Amounts)) && question();
+        binding.ForEach(one => one.Start.Charge(use, -1));
+        return answer;
+    }
+
+    /// <summary>The queues that must start nothing by themselves, by region, so that their shares come free.</summary>
+    public IEnumerable<(int Region, int Queue, int Kind, bool IsFirm, bool MayOwn)> CalledBack() =>
+        from reservation in All.ToList()
+        let start = reservation.Start
+        let first = start.Waiter.Queue
+        from lack in use.Lacking(start.Waiter, start.At).Select(one => (one.Node, one.Kind, one.Pool.Key.IsFirm))
+            .Concat(world.Kinds.Where(kind => reservation.Starves && start.At.Amounts[kind] > 0)
+                .Select(kind => (Node: first, Kind: kind, IsFirm: false))).ToList()
+        where lack.IsFirm || !reservation.BindsOnlyFirm
+        from region in Enumerable.Range(0, world.Reports.Length)
+        where !KeepsOrderItself(start.Waiter, region, lack.Node, lack.Kind, lack.IsFirm)
+        from queue in world.Tree.Queues
+        where queue == first || (!reservation.Lends && !lack.IsFirm && world.PathOf(queue).Contains(lack.Node))
+        select (region, queue, lack.Kind, lack.IsFirm, queue != first);
+
+    /// <summary>Whether a region has enough shares to reserve for a job, or could start it on any.</summary>
+    private bool KeepsOrderItself(Waiter waiter, int region, int node, int kind, bool isFirm) =>
+        waiter.Openings.Exists(at => at.Region == region && at.Amounts[kind] is > 0 and var amount
+            && ((at.Reserves && amount <= SharesOf(waiter.Queue, region, node, kind, isFirm))
+                || (at.Free > 0 && world.Holders.All(one => one.Region != region || one.Amounts[kind] == 0
+                    || one.Amounts[kind] >= amount))));
+
+    private long SharesOf(int queue, int region, int node, int kind, bool isFirm) =>
+        world.PoolOf(ShareRole.Limit, isFirm, node, kind) is not { } limit ? QuotaBook.Unlimited
+        : world.PathOf(queue).Select(one => world.PoolOf(ShareRole.Kept, isFirm, one, kind)).Append(limit)
+            .Sum(pool => pool?.Shares[region]?.Amount ?? 0);
+
+    /// <summary>Whether a job has its quota once the work of its queue and of borrowers has ended.</summary>
+    private bool WillHaveQuota(PlannedStart start)
+    {
+        var ended = new List<(Holder Holder, int Count)>();
+        foreach (var holder in world.Holders.Where(one => !one.Use.IsEndless))
+        {
+            var (count, isOwn) = (0, holder.Queue == start.Waiter.Queue);
+            while (count < holder.Staying && (isOwn || victims.Borrows(holder, start.Waiter)))
+            {
+                var more = isOwn ? holder.Staying : 1;
+                use.Charge(holder, -more);
+                count += more;
+            }
+
+            ended.Add((holder, count));
+        }
+
+        var planned = use.Lacking(start.Waiter, start.At).Count == 0;
+        foreach (var (holder, count) in ended) use.Charge(holder, count);
+        return planned;
+    }
+}

@@ -1,0 +1,112 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Queueing.FairShare;
+
+/// <summary>Derives from a region's settings what the fleet shares, and with which part the region begins.</summary>
+/// <remarks>
+/// A fleet quota is split into its guarantee and the limits that a <see cref="QuotaBook"/> computes from it. If each
+/// region keeps its share of each limit, the fleet keeps the limits of one region with the whole quota. The guarantee
+/// says only who borrows, so it can move while it is used.
+/// </remarks>
+internal sealed class ShareLayout
+{
+    private readonly RegionSettings _settings;
+    private readonly ulong _regions;
+    private readonly List<ShareStatus> _shares = [];
+
+    /// <param name="firstOf">The region's share of a fleet quota before any transfer of this version.</param>
+    public ShareLayout(RegionSettings settings, ulong regions, Func<QueueSettings, QuotaSettings, long> firstOf)
+    {
+        (_settings, _regions, Tree) = (settings, regions, new QueueTree(settings.Queues));
+        var moving = from node in Enumerable.Range(1, Tree.Count - 1)
+                     from quota in Tree.SettingsOf(node).Quotas.OrEmpty()
+                     where quota.FollowsDemand
+                     select (Top: Tree.TopOf(node), Kind: quota.Kind.ToUpperInvariant());
+        var kindsOf = moving.Distinct().ToLookup(one => one.Top, one => one.Kind);
+        Tops = [.. kindsOf.Select(top => top.Key)];
+        Kinds = [.. kindsOf.SelectMany(kinds => kinds).Distinct().Order(StringComparer.Ordinal)];
+        if (Tops.Count > 0) AddQuotas(kindsOf, firstOf);
+        foreach (var budget in settings.Budgets.OrEmpty().Where(one => one.FollowsUse))
+        {
+            _shares.Add(new(KeyOf(budget), 0, budget.UsdMicros, budget.FleetUsdMicros ?? 0));
+        }
+    }
+
+    public QueueTree Tree { get; }
+
+    /// <summary>The top cohorts and queues that have a fleet quota at or below them.</summary>
+    public HashSet<int> Tops { get; }
+
+    public ImmutableArray<string> Kinds { get; }
+
+    public IReadOnlyList<ShareStatus> Shares => _shares;
+
+    /// <summary>The queues with other quotas in place of the fleet quotas.</summary>
+    public static ImmutableArray<QueueSettings> With(
+        ImmutableArray<QueueSettings> queues, Func<QueueSettings, QuotaSettings, QuotaSettings> change) =>
+    [
+        .. queues.OrEmpty().Select(queue => queue with
+        {
+            Quotas = [.. queue.Quotas.OrEmpty().Select(quota => quota.FollowsDemand ? change(queue, quota) : quota)],
+        }),
+    ];
+
+    /// <summary>The queues of one region that has the whole of each fleet quota.</summary>
+    public static ImmutableArray<QueueSettings> Whole(ImmutableArray<QueueSettings> queues) =>
+        With(queues, static (_, quota) => quota with { Nominal = quota.Fleet ?? 0, FollowsDemand = false });
+
+    public FleetQuotaKey KeyOf(string queue, string kind, ShareRole role, bool isFirm = false) =>
+        new(queue, kind.ToUpperInvariant(), 0, _regions) { Role = role, IsFirm = isFirm };
+
+    public FleetQuotaKey KeyOf(TeamBudget budget) => KeyOf(budget.Team.Value, "usd", ShareRole.Budget);
+
+    private void AddQuotas(ILookup<int, string> kindsOf, Func<QueueSettings, QuotaSettings, long> firstOf)
+    {
+        QueueDesk[] desks =
+        [
+            new(With(_settings.Queues, (_, quota) => new(quota.Kind, 0, quota.BorrowLimit * 0, quota.LendLimit * 0))),
+            new(With(_settings.Queues, (queue, quota) => First(quota, firstOf(queue, quota)))),
+            new(Whole(_settings.Queues)),
+        ];
+        for (var node = 1; node < Tree.Count; node++)
+        {
+            foreach (var kind in kindsOf[Tree.TopOf(node)])
+            {
+                Add(node, kind, ShareRole.Nominal, false);
+                foreach (var isFirm in (bool[])[false, true])
+                {
+                    Add(node, kind, ShareRole.Kept, isFirm);
+                    Add(node, kind, ShareRole.Limit, isFirm);
+                }
+            }
+        }
+
+        void Add(int node, string kind, ShareRole role, bool isFirm)
+        {
+            var amounts = Array.ConvertAll(desks, desk => role == ShareRole.Nominal
+                ? desk.Tree.SettingsOf(node).Quotas.OrEmpty()
+                    .Where(quota => desk.Kinds.Find(quota.Kind) == desk.Kinds.Find(kind)).Sum(quota => quota.Nominal)
+                : desk.QuotasOf(isFirm).AmountOf(role, node, desk.Kinds.NumberOf(kind)));
+            if (amounts[2] == (role == ShareRole.Limit ? QuotaBook.Unlimited : 0)) return;
+            var floor = amounts.Min();
+            _shares.Add(new(KeyOf(Tree.NameOf(node), kind, role, isFirm), floor, amounts[1], amounts[2] - floor));
+        }
+    }
+
+    /// <summary>A region lends in proportion to its share, and may borrow an equal part of the limit.</summary>
+    private QuotaSettings First(QuotaSettings quota, long share) => new(
+        quota.Kind,
+        share,
+        EqualPart(quota.BorrowLimit),
+        quota is { Fleet: > 0 and var total, LendLimit: { } lent }
+            ? (long)((((Int128)lent * share) + total - 1) / total)
+            : EqualPart(quota.LendLimit));
+
+    private long? EqualPart(long? total)
+    {
+        var (regions, unit) = (_settings.Fleet.Length, total % DeviceAsk.Whole == 0 ? DeviceAsk.Whole : 1);
+        var place = _settings.Fleet.Count(region => region.CompareTo(_settings.Region) < 0);
+        return ((total / unit) + regions - 1 - place) / regions * unit;
+    }
+}

@@ -1,0 +1,173 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Gates;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Searches;
+
+/// <summary>Describes the work that waits for fleet quota, and how the region's nodes would take it.</summary>
+/// <remarks>It asks the search for victims, with the guarantees of the whole fleet and without its limits.</remarks>
+internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
+{
+    /// <summary>So many jobs of a queue are reported.</summary>
+    private const int MostJobs = 256;
+
+    /// <summary>So many tasks of a request are tried. If all fit, the capacity says how many more do.</summary>
+    private const int MostTasks = 64;
+
+    /// <summary>After so many steps of search, a queue's later requests wait for the next report.</summary>
+    private const long StepsOfQueue = 100_000;
+
+    private readonly QueueDesk _desk = books.Desk;
+
+    public ImmutableArray<ShareRequest> All(ImmutableArray<QueueUse> elsewhere, ShareUses uses, Moment now)
+    {
+        var all = ImmutableArray.CreateBuilder<ShareRequest>();
+        var held = uses.Holds.CountBy(hold => hold.Owner.Job).ToDictionary();
+        var started = books.Flights.Values.AggregateBy(
+            flight => flight.Task.Job, DateTimeOffset.MinValue, (last, one) => one.Since > last ? one.Since : last)
+            .ToDictionary();
+        QuotaBook? quotas = null;
+        foreach (var queue in _desk.Tree.Queues.Where(uses.TakesPart))
+        {
+            var known = new Dictionary<(TaskShape, int Members, int Priority, bool), ImmutableArray<ShareOffer>>();
+            var steps = StepsOfQueue;
+            var lines = (books.Queue.LinesOf(_desk.Tree.NameOf(queue))?.Rows ?? [])
+                .Where(line => line is not { Count: 0, Claims: null } || line.Own?.IsElastic == true).Take(MostJobs);
+            foreach (var line in lines)
+            {
+                foreach (var same in WaitsOf(line, now).GroupBy(one => (one.Group, one.IsSurplus)))
+                {
+                    var (first, offers) = (same.First(), ImmutableArray<ShareOffer>.Empty);
+                    var asker = Askers.Of(books, first.Task, now) with { Members = first.Members };
+                    if (asker.Queue != queue) continue;
+                    foreach (var wait in same.DistinctBy(one => one.Shape).Where(_ => steps > 0))
+                    {
+                        var key = (wait.Shape, wait.Members, asker.Priority, wait.IsSurplus);
+                        if (!known.ContainsKey(key))
+                        {
+                            known[key] = Offers(wait, asker, quotas ??= OfFleet(elsewhere), uses, ref steps, now);
+                        }
+
+                        offers = offers.AddRange(known[key]);
+                    }
+
+                    var (count, job) = (same.Sum(one => one.Count), line.Key.Job);
+                    var isHeld = Math.Min(count, held.GetValueOrDefault(job));
+                    held[job] = held.GetValueOrDefault(job) - isHeld;
+                    all.Add(new(first.Task, first.Group, line.Queue, line.Key.Priority, line.Key.SubmittedAt, count)
+                    {
+                        Rank = line.Rank,
+                        Since = asker.Since,
+                        LastStart = started.GetValueOrDefault(job),
+                        IsFirm = first.Shape.IsFirm,
+                        IsSurplus = first.IsSurplus,
+                        Held = isHeld,
+                        Reserves = same.Any(one => MayReserve(one.Task)),
+                        Offers = offers,
+                    });
+                }
+            }
+        }
+
+        return all.ToImmutable();
+    }
+
+    private bool MayReserve(TaskId task) =>
+        (books.Auctions.GetValueOrDefault(task)?.RightsOf(books.Self)
+            ?? books.Claims.All.GetValueOrDefault(task)?.Claim.Rights ?? ClaimRights.All).HasFlag(ClaimRights.Reserve);
+
+    private IEnumerable<Wait> WaitsOf(QueueLine line, Moment now)
+    {
+        foreach (var (first, shape, tasks, isGang) in new CapacityWaits(books).In(line, now))
+        {
+            var group = (first.Group?.Template ?? first.Waiting!.Run!.Template).Group;
+            yield return new(first.Id, group, shape, isGang ? tasks : 1, isGang ? 1 : tasks, false);
+        }
+
+        foreach (var entry in line.Claims?.Values.AsEnumerable() ?? [])
+        {
+            var run = entry.Run!;
+            yield return new(entry.Task, run.Template.Group, entry.Shape, entry.Claim!.LeastMembers, 1, run.IsSurplus);
+        }
+
+        foreach (var group in line.Own?.Groups.Where(one => one is { UnderWay: > 0, Template.Elastic: not null }) ?? [])
+        {
+            var more = Math.Min(group.Template.Elastic!.Max, group.Group.Count - group.Settled) - group.UnderWay;
+            var first = new TaskId(line.Key.Job, group.Group.First);
+            if (more > 0) yield return new(first, group.Template.Group, group.ShapeOf(first.Index), 1, more, true);
+        }
+    }
+
+    /// <summary>The quotas of one region with the whole fleet's work, without the limits that move.</summary>
+    private QuotaBook OfFleet(ImmutableArray<QueueUse> elsewhere)
+    {
+        var lifted = books.FleetShares.Layout!.Shares.Where(one => one is { Total: > 0, Quota.Role: ShareRole.Limit })
+            .Select(one => new ShareAmount(one.Quota, QuotaBook.Unlimited / 4));
+        var tree = new QueueTree(ShareLayout.Whole(books.Settings.Queues));
+        var quotas = new QuotaBook(tree, _desk.Kinds, null, [.. lifted]).Planned;
+        var here = _desk.Quotas.Planned;
+        foreach (var queue in tree.Queues)
+        {
+            quotas.Charge(queue, [.. Enumerable.Range(0, here.Kinds).Select(kind => here.HeldBy(queue, kind))]);
+        }
+
+        foreach (var hold in books.Holds.All.Where(one => one is { Quota: not null, AwaitsAward: true }
+            or { Quota: not null, Kind: HoldKind.Quota or HoldKind.Bid }))
+        {
+            quotas.Release(hold.Quota!.Queue, hold.Quota.Amounts);
+        }
+
+        foreach (var use in elsewhere)
+        {
+            if (tree.Find(use.Queue) is not (> 0 and var node) || _desk.Kinds.Find(use.Kind) is not { } kind) continue;
+            quotas.Charge(node, [.. new long[kind], use.Amount]);
+        }
+
+        return quotas;
+    }
+
+    private ImmutableArray<ShareOffer> Offers(
+        Wait wait, Asker asker, QuotaBook quotas, ShareUses uses, ref long steps, Moment now)
+    {
+        var shape = wait.Shape;
+        if (!shape.Allows(books.Self) || books.Admission.IsClosedTo(shape)) return [];
+        var canRent = books.Ledger.Rentable.MostOf(shape) > 0 && !wait.IsSurplus;
+        if (!canRent && !books.Models.CouldRunOnReady(shape, asker.Members)) return [];
+        var offers = ImmutableArray.CreateBuilder<ShareOffer>();
+        searches.Victims.BeginPass(now);
+        foreach (var (_, amounts, search) in searches.Victims.OpenWith(quotas, shape, asker, wait.IsSurplus))
+        {
+            var (free, victims) = (0, ImmutableArray.CreateBuilder<ImmutableArray<ShareUse>>());
+            var charged = new List<(int Queue, long[] Amounts)>();
+            while (free + victims.Count < MostTasks && search.Find() is { } found)
+            {
+                if (found.Tasks.Count == 0 && victims.Count == 0) free++;
+                else victims.Add([.. found.Tasks.Select(one => uses.Of(one, found.Surplus.Contains(one.Task), now))]);
+                search.Advance();
+                var from = charged.Count;
+                charged.AddRange(found.Tasks.Select(one => (one.Queue, Amounts.Times(one.Amounts, -1))));
+                charged.Add((asker.Queue, amounts));
+                foreach (var (queue, change) in charged.Skip(from)) quotas.Charge(queue, change);
+            }
+
+            foreach (var (queue, change) in charged) quotas.Release(queue, change);
+            steps -= search.Steps;
+            offers.Add(new(uses.AmountsOf(amounts), free == MostTasks ? int.MaxValue : free, victims.ToImmutable())
+            {
+                CanRent = canRent,
+            });
+        }
+
+        if (offers.Count > 0 || !canRent) return offers.ToImmutable();
+        var charge = books.Admission.Charges(shape, asker.Queue, asker.Members).First();
+        return [new(uses.AmountsOf(charge), 0, []) { CanRent = true }];
+    }
+
+    private readonly record struct Wait(
+        TaskId Task, string Group, TaskShape Shape, int Members, int Count, bool IsSurplus);
+}
