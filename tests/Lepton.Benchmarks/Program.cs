@@ -15,6 +15,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     BacklogVerb.Create(),
     PassVerb.Create(),
     SharingVerb.Create(),
+    TwinsVerb.Create(),
     FailoverVerb.Create(),
     SilosVerb.Create(),
     OutageVerb.Create(),

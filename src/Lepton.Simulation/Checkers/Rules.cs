@@ -32,6 +32,7 @@ public static class Rules
     internal const string EvacuationsHold = "an evacuated region starts nothing";
     internal const string NoStarvation = "no job starves";
     internal const string QuotaIsGuaranteed = "work within its quota starts in time";
+    internal const string StartsKeepQuotas = "no start exceeds a quota";
     internal const string PriorityIsGuaranteed = "higher priority starts in time";
     internal const string NoOvertaking = "no job is overtaken for ever";
     internal const string PreemptionsStop = "preemptions stop under constant demand";

@@ -15,7 +15,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
 
     public IEnumerable<NodeChanged> Join(DateTimeOffset now) => nodes.Select(node =>
     {
-        var spec = node.Spec with { Abilities = [Ability.GangAddress, Ability.GangRoles] };
+        var spec = node.Spec with { Abilities = [Ability.GangAddress, Ability.GangRoles, .. node.Spec.Abilities] };
         return new NodeChanged(node.Id, s_epoch, 1, NodePhase.Ready, spec, true, [], [], now)
         {
             Devices = [.. spec.Devices.Select(d => new DeviceState(d.Uuid, DevicePhase.Healthy, s_epoch, now, null))],

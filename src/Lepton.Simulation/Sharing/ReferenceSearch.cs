@@ -8,11 +8,18 @@ namespace Lepton.Simulation.Sharing;
 /// <remarks>
 /// It knows what the worlds draw: whole GPUs, one model on each node, and quotas of queues for all models together.
 /// </remarks>
-internal sealed class ReferenceSearch(SharingWorld world)
+internal sealed class ReferenceSearch(SharingWorld world, DateTimeOffset at = default)
 {
-    private readonly Dictionary<string, QueueSettings> _queues = world.Queues.ToDictionary(queue => queue.Name);
+    private readonly Dictionary<string, QueueSettings> _queues =
+        world.At(at).Queues.ToDictionary(queue => queue.Name);
+
     private readonly Node[] _nodes =
-        [.. world.Work.Nodes.Select(node => new Node(node.Id, node.Spec.Devices[0].Model, node.Spec.Devices.Length))];
+    [
+        .. from node in world.Work.Nodes
+           where !world.IsDrained(node.Id, at)
+           let site = node.Spec.Labels.GetValueOrDefault(TwinWorld.Site)
+           select new Node(node.Id, node.Spec.Devices[0].Model, node.Spec.Devices.Length, site),
+    ];
 
     private readonly Dictionary<string, string[]> _paths = [];
     private readonly Dictionary<string, int> _nominal = [];
@@ -37,6 +44,21 @@ internal sealed class ReferenceSearch(SharingWorld world)
 
     /// <summary>Whether all these could run at once, where they did.</summary>
     public bool Coexist(List<UnitRun> runs) => KeepQuotas(runs) && _nodes.All(node => Free(node, runs) >= 0);
+
+    /// <summary>The GPUs that are free, as far as the quotas and some waiting unit could use them.</summary>
+    public int Idle(IEnumerable<WorkUnit> waiting, List<UnitRun> running)
+    {
+        var top = PathOf(_queues.Keys.First())[^1];
+        var free = Math.Min(_nodes.Sum(node => Free(node, running)), NominalOf(top) - HeldBy(top, running));
+        return free <= 0 ? 0 : Math.Min(free, waiting.Where(unit => Fits(unit, _nodes, running)).Sum(one => one.Gpus));
+    }
+
+    /// <summary>Whether some work keeps the limits of a queue and its cohorts.</summary>
+    /// <param name="isFirm">The limits for work that cannot be preempted count too.</param>
+    public bool KeepQuotas(string queue, bool isFirm, List<UnitRun> runs) => PathOf(queue).All(level =>
+        HeldBy(level, runs) - NominalOf(level) <= (_queues[level] is not { Parent: not null } below ? 0
+            : below.Quotas is [{ BorrowLimit: { } limit }] ? limit / 1000 : int.MaxValue)
+        && (!isFirm || HeldBy(level, runs.Where(run => !run.Unit.IsPreemptible)) <= NominalOf(level)));
 
     /// <summary>Whether a unit fits its queue's quota and the nodes while nothing else runs.</summary>
     public bool FitsAlone(WorkUnit unit) => unit.Gpus <= NominalOf(unit.Queue) && Packs(unit, _nodes, []);
@@ -79,6 +101,8 @@ internal sealed class ReferenceSearch(SharingWorld world)
             for (var n = last; n < nodes.Length; n++)
             {
                 if (free[n] < role.GpusEach || (model is not null && nodes[n].Model != model)) continue;
+                if (unit.Site is not null && nodes[n].Site != unit.Site) continue;
+                if (placed > 0 && nodes[n].Id.Region != nodes[last].Id.Region) continue;
                 free[n] -= role.GpusEach;
                 if (Place(number, placed + 1, n)) return true;
                 free[n] += role.GpusEach;
@@ -96,10 +120,7 @@ internal sealed class ReferenceSearch(SharingWorld world)
     private bool Fits(WorkUnit unit, Node[] nodes, List<UnitRun> runs) =>
         Packs(unit, nodes, runs) && KeepQuotas([new(unit, [(default, unit.Gpus)], default, default), .. runs]);
 
-    private bool KeepQuotas(List<UnitRun> runs) => _queues.Values.All(queue =>
-        HeldBy(queue.Name, runs) <= NominalOf(queue.Name)
-            + (queue.Parent is null ? 0 : queue.Quotas is [{ BorrowLimit: { } limit }] ? limit / 1000 : int.MaxValue)
-        && HeldBy(queue.Name, runs.Where(run => !run.Unit.IsPreemptible)) <= NominalOf(queue.Name));
+    private bool KeepQuotas(List<UnitRun> runs) => _queues.Keys.All(queue => KeepQuotas(queue, true, runs));
 
     /// <summary>
     /// Removes victims one by one, the smallest first. Each must borrow at the moment of its removal.
@@ -132,5 +153,5 @@ internal sealed class ReferenceSearch(SharingWorld world)
         }
     }
 
-    private sealed record Node(NodeId Id, string Model, int Gpus);
+    private sealed record Node(NodeId Id, string Model, int Gpus, string? Site);
 }

@@ -3,22 +3,71 @@ using Lepton.Simulation.Checkers;
 
 namespace Lepton.Simulation.Sharing;
 
-/// <summary>Checks what must happen between the queues of a region without faults.</summary>
-internal sealed class SharingCheckers(SharingWorld world, SharingHistory history)
+/// <summary>Checks what must happen between the queues of a region or fleet without faults.</summary>
+/// <param name="delay">Each guarantee may be kept so much later.</param>
+internal sealed class SharingCheckers(SharingWorld world, SharingHistory history, TimeSpan delay = default)
 {
     /// <summary>What the manual allows beyond <c>minimumRun</c> and one grace period.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(20);
 
-    private readonly ReferenceSearch _reference = new(world);
-    private readonly ILookup<JobId, UnitRun> _ofJobs = history.Runs.ToLookup(run => run.Unit.Id.Job);
-    private readonly TimeSpan _bound = world.Work.Region.MinimumRun + SharingWorld.LongestGrace + Margin;
+    private readonly (DateTimeOffset From, ReferenceSearch Search)[] _references =
+    [
+        .. from at in world.Changes.Select(change => change.At).Prepend(default)
+           select (at, new ReferenceSearch(world, at)),
+    ];
 
-    /// <summary>The runs on the nodes of the region. Waiting work counts wherever it was submitted.</summary>
-    private readonly UnitRun[] _runs = Array.FindAll(history.Runs, run => run.Region == world.Work.Nodes[0].Id.Region);
+    private readonly ILookup<JobId, UnitRun> _ofJobs = history.Runs.ToLookup(run => run.Unit.Id.Job);
+    private readonly TimeSpan _bound = world.Work.Region.MinimumRun + SharingWorld.LongestGrace + Margin + delay;
+
+    /// <summary>The runs on the nodes of the world. Waiting work counts wherever it was submitted.</summary>
+    private readonly UnitRun[] _runs =
+        Array.FindAll(history.Runs, run => world.Work.Nodes.Any(node => node.Id.Region == run.Region));
+
+    /// <summary>The quotas and nodes of the time that <see cref="RunningAt"/> was asked about last.</summary>
+    private ReferenceSearch _reference = new(world);
 
     public IEnumerable<(string Rule, DateTimeOffset At, string Message)> Violations() =>
         LateStarts().Concat(world.IsEndless ? LatePreemptions() : Overtakings()).Concat(NeedlessVictims())
             .Concat(VictimsElsewhere());
+
+    /// <summary>No start exceeds a limit, and no queue within its quota loses work to another one.</summary>
+    public IEnumerable<(string Rule, DateTimeOffset At, string Message)> BrokenQuotas()
+    {
+        foreach (var run in _runs)
+        {
+            var (queue, running) = (run.Unit.Queue, RunningAt(run.From));
+            if (!_reference.KeepQuotas(queue, !run.Unit.IsPreemptible, running))
+            {
+                yield return (Rules.StartsKeepQuotas, run.From, $"{run.Unit.Id} starts beyond a limit of {queue}.");
+            }
+
+            if (Array.Find(history.Units, one => one.Id == run.StoppedFor) is not { } by || by.Queue == queue) continue;
+
+            // Capacity that is held for a start counts as used. A fleet may learn of an end only after its delay.
+            var at = run.StoppedAt!.Value;
+            var times = history.Changes.Where(one => one >= at - delay && one <= at)
+                .Append(at - delay).Append(at.AddTicks(-1));
+            var held = _runs.Where(one => one.From > at && one.From <= at + _bound && one.Unit.ReadyAt <= at)
+                .Where(one => one.Unit != run.Unit && one.Unit.Queue != by.Queue).ToList();
+            if (times.Select(RunningAt).Any(then => _reference.Borrows(queue, by.Queue, [.. then, .. held]))) continue;
+            yield return (Rules.QuotaIsGuaranteed, at, $"{run.Unit.Id} is preempted within the quota of {queue}.");
+        }
+    }
+
+    /// <summary>The part of the GPU time, up to the last change, that idles while work waits that would fit.</summary>
+    public double IdleShare()
+    {
+        var times = history.Changes[..^1];
+        var idle = times.Zip(times.Skip(1), (at, next) =>
+        {
+            var running = RunningAt(at);
+            var waiting = history.Units.Where(unit => unit.ReadyAt <= at && !(unit.EndedAt <= at))
+                .Except(running.Select(run => run.Unit));
+            return _reference.Idle(waiting, running) * (next - at).TotalSeconds;
+        });
+        return idle.Sum() / Math.Max(1, (times[^1] - times[0]).TotalSeconds)
+            / world.Work.Nodes.Sum(node => node.Spec.Devices.Length);
+    }
 
     /// <summary>
     /// The first unit of a queue starts within the bound if borrowers or lower priorities are in its way.
@@ -98,7 +147,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         foreach (var at in history.Changes)
         {
             // Work of higher priority may take the capacity that is reserved for a unit.
-            var started = _runs.Where(run => run.From == at).ToList();
+            var started = RunningAt(at).FindAll(run => run.From == at);
             var highest = started.Select(run => run.Unit.Priority).DefaultIfEmpty().Max();
             var firsts = history.WaitingAt(at).OrderBy(unit => (-unit.Priority, WaitsSince(unit, at)))
                 .DistinctBy(unit => unit.Queue).Where(unit => unit.Priority >= highest && _reference.FitsAlone(unit));
@@ -136,6 +185,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             if (victim.StoppedAt is not { } at || at + _bound > SharingWorld.End) continue;
             if (victim is { Restarts: true, StoppedFor: null }) continue;
             if (FoundCapacityElsewhere(victim, at) || LostToNewcomer(victim, at)) continue;
+            if (world.Changes.Any(change => change.At >= at - delay && change.At <= at + _bound)) continue;
             var running = RunningAt(at);
             var started = _runs
                 .Where(run => run.From > at && run.From <= at + _bound && run.Unit != victim.Unit).ToList();
@@ -191,23 +241,26 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             .Any(run => start.Nodes.Intersect(run.Nodes).Any())
         && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
-            : !_reference.Borrows(
-                start.Unit.Queue, preemptor.Queue,
-                RunningAt(start.From).FindAll(run => run == start || run.From < start.From)));
+            : RunningAt(start.From).FindAll(run => run == start || run.From < start.From) is var running
+                && !_reference.Borrows(start.Unit.Queue, preemptor.Queue, running));
 
-    /// <summary>The victims of one start are stopped in one region.</summary>
+    /// <summary>The victims of one start are stopped in one region, unless it needs their fleet quota.</summary>
     private IEnumerable<(string, DateTimeOffset, string)> VictimsElsewhere() => (
         from victim in _runs.Where(run => run.StoppedFor is not null)
         from other in history.Runs
         where other.StoppedFor == victim.StoppedFor && other.Region != victim.Region
-            && other.StoppedAt >= victim.StoppedAt && other.StoppedAt < victim.To
+            && other.StoppedAt >= victim.StoppedAt && other.StoppedAt < victim.To && delay == default
         let next = Array.FindAll(_runs, run => run.From >= victim.StoppedAt && run.From <= victim.To + _bound)
         let unit = Array.Find(history.Units, one => one.Id == victim.StoppedFor)!
         where !Array.Exists(next, run => TakesByRight(run, victim, unit))
         select (Rules.VictimsInOneRegion, other.StoppedAt!.Value,
             $"Work is stopped for {victim.StoppedFor} in {victim.Region} and in {other.Region}.")).Take(1);
 
-    private List<UnitRun> RunningAt(DateTimeOffset at) => [.. _runs.Where(run => run.From <= at && at < run.To)];
+    private List<UnitRun> RunningAt(DateTimeOffset at)
+    {
+        _reference = Array.FindLast(_references, one => one.From <= at).Search;
+        return [.. _runs.Where(run => run.From <= at && at < run.To)];
+    }
 
     private static string Seconds(DateTimeOffset at) => $"second {(long)(at - SharingWorld.Start).TotalSeconds}";
 }

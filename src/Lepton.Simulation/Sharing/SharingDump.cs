@@ -11,7 +11,12 @@ internal static class SharingDump
     /// <param name="replay">The same run up to the pass.</param>
     public static IEnumerable<string> Of(SharingWorld world, SharingHistory history, Replay replay) =>
     [
-        .. world.Work.Nodes.Select(node => node.Id.Region).Distinct().Select(world.In).SelectMany(Settings),
+        .. world.Work.Nodes.Select(node => node.Id.Region).Distinct().Select(world.In).SelectMany(Settings).Distinct(),
+        .. world.Changes.Select(change => $"at {Second(change.At)}: " + (change.Queues.IsDefault
+            ? $"{change.Drained ?? change.Ready} is {(change.Ready is null ? "drained" : "ready")}"
+            : string.Join(", ", from queue in change.Queues
+                                from quota in queue.Quotas
+                                select $"{queue.Name} has {quota.Nominal / 1000}"))),
         .. history.Runs.Where(run => run.From <= replay.Now.AddSeconds(30) && run.To > replay.Now.AddSeconds(-120))
             .OrderBy(run => run.From).Select(Words),
         .. history.WaitingAt(replay.Now).Select(unit => $"{Words(unit)} waits, submitted {Second(unit.ReadyAt)}"),
@@ -41,5 +46,5 @@ internal static class SharingDump
 
     private static string Words(WorkUnit unit) => $"{unit.Id} of {unit.Queue}, priority {unit.Priority}, "
         + string.Join(" + ", unit.Roles.Select(role => $"{role.Members} × {role.GpusEach} {role.Model ?? "GPUs"}"))
-        + (unit.IsPreemptible ? "" : ", not preemptible");
+        + (unit.Site is null ? "" : $" in {unit.Site}") + (unit.IsPreemptible ? "" : ", not preemptible");
 }

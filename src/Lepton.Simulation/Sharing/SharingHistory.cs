@@ -27,6 +27,9 @@ internal sealed class WorkUnit(TaskId id, string queue, int priority, DateTimeOf
 
     public bool IsPreemptible { get; init; } = true;
 
+    /// <summary>The site to whose nodes it is bound; null if it may run anywhere.</summary>
+    public string? Site { get; init; }
+
     public DateTimeOffset? EndedAt { get; init; }
 
     /// <summary>Its place in a FIFO queue, smallest first.</summary>
@@ -62,15 +65,18 @@ internal sealed class SharingHistory(IEnumerable<WorkUnit> units, UnitRun[] runs
 
     public UnitRun[] Runs => runs;
 
+    /// <summary>The times at which an operator changes the world.</summary>
+    public IEnumerable<DateTimeOffset> Events { get; init; } = [];
+
     /// <summary>The times at which something changes, and the end.</summary>
     public DateTimeOffset[] Changes => field ??=
     [
         .. runs.SelectMany(run => (DateTimeOffset[])[run.From, run.StoppedAt ?? run.To, run.To])
-            .Concat(Units.Select(unit => unit.ReadyAt)).Where(at => at < SharingWorld.End)
+            .Concat(Units.Select(unit => unit.ReadyAt)).Concat(Events).Where(at => at < SharingWorld.End)
             .Append(SharingWorld.End).Distinct().Order(),
     ];
 
-    public static SharingHistory Of(IEnumerable<ReplayedJob> jobs)
+    public static SharingHistory Of(IEnumerable<ReplayedJob> jobs, IEnumerable<DateTimeOffset>? events = null)
     {
         var all = (from job in jobs
                    from tasks in job.Tasks.Chunk(Math.Max(1, job.Tasks[0].Template.GangSize))
@@ -85,7 +91,7 @@ internal sealed class SharingHistory(IEnumerable<WorkUnit> units, UnitRun[] runs
                        Reason = start.First().StoppedBy?.Why,
                        Restarts = start.First().StoppedBy?.Cause is AttemptEndCause.Resized or AttemptEndCause.Migrated,
                    };
-        return new(all.Select(one => one.Unit), [.. runs]);
+        return new(all.Select(one => one.Unit), [.. runs]) { Events = events ?? [] };
     }
 
     /// <summary>The first waiting unit of each job, after everything that happens at a time.</summary>
@@ -113,6 +119,7 @@ internal sealed class SharingHistory(IEnumerable<WorkUnit> units, UnitRun[] runs
         {
             IsPreemptible = task.Preemptible,
             EndedAt = first.EndedAt,
+            Site = task.NodeSelector.GetValueOrDefault(TwinWorld.Site),
         };
 
         static UnitRole RoleOf(int count, DeviceAsk ask) => new(count, ask.Count, ask.Models is [var one] ? one : null);

@@ -10,7 +10,7 @@ namespace Lepton.Simulation.Sharing;
 /// <summary>Runs the region machine in the <see cref="SharingWorld"/> of a seed, and checks the result.</summary>
 internal static class SharingSimulation
 {
-    private static readonly TimeSpan s_step = TimeSpan.FromSeconds(50);
+    public static readonly TimeSpan Step = TimeSpan.FromSeconds(50);
 
     /// <summary>Timers fire up to two seconds late, which the margin of the checkers includes.</summary>
     private static readonly TimerDelay s_delay = new(TimeSpan.FromSeconds(1), 0.1, TimeSpan.FromSeconds(2));
@@ -53,17 +53,35 @@ internal static class SharingSimulation
 
     public static Replay Play(
         SharingWorld world, DateTimeOffset until, Func<RegionSettings, RegionSettings>? misread = null,
-        Action<Replay>? meddle = null, Action<RegionMachine>? afterPass = null)
+        Action<Replay>? meddle = null, Action<RegionMachine>? afterPass = null,
+        Func<Address, Address, Message, Message?>? network = null)
     {
+        misread ??= static settings => settings;
         var replay = new Replay(
-            world.Work with { Region = misread?.Invoke(world.Work.Region) ?? world.Work.Region }, s_delay, 1);
-        replay.Fleet.AfterPass = afterPass;
-        while (replay.Now < until && (replay.Now <= SharingWorld.LastSubmit || !replay.Jobs.All(job => job.IsOver)))
+            world.Work with { Region = misread(world.Work.Region), Peers = [.. world.Work.Peers.Select(misread)] },
+            s_delay,
+            1);
+        (replay.Fleet.AfterPass, replay.Fleet.Network) = (afterPass, network ?? replay.Fleet.Network);
+        var changes = new Queue<WorldChange>(world.Changes);
+        while (replay.Now < until && (replay.Now <= SharingWorld.LastSubmit || !IsQuiet(replay)))
         {
-            replay.AdvanceTo(replay.Now + s_step is var next && next < until ? next : until, default);
+            var next = replay.Now + Step;
+            if (changes.TryPeek(out var due) && due.At < next) next = due.At > replay.Now ? due.At : replay.Now;
+            replay.AdvanceTo(next < until ? next : until, default);
+            while (changes.TryPeek(out due) && due.At <= replay.Now)
+            {
+                changes.Dequeue().Apply(replay, world.Work, misread);
+            }
+
             meddle?.Invoke(replay);
         }
 
         return replay;
     }
+
+    /// <summary>All jobs have ended, or nothing has run for longer than any guarantee allows.</summary>
+    private static bool IsQuiet(Replay replay) => replay.Jobs.All(job => job.IsOver)
+        || (replay.Now > SharingWorld.LastSubmit + (SharingWorld.LongestRun * 2) && replay.Jobs
+            .SelectMany(job => job.Tasks).SelectMany(task => task.Started)
+            .All(attempt => attempt.EndsAt + (SharingWorld.LongestRun * 2) < replay.Now));
 }

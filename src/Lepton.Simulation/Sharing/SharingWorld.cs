@@ -17,7 +17,15 @@ internal sealed record SharingWorld(RecordedWork Work, bool IsEndless)
 
     private static readonly RegionId s_region = new("us-east");
 
-    public ImmutableArray<QueueSettings> Queues => Work.Region.Queues;
+    /// <summary>The queues as the checkers count them. A fleet quota is given by its total.</summary>
+    public ImmutableArray<QueueSettings> Queues
+    {
+        get => field.IsDefault ? Work.Region.Queues : field;
+        init;
+    }
+
+    /// <summary>In the order of their times, which are steps of the simulation.</summary>
+    public ImmutableArray<WorldChange> Changes { get; init; } = [];
 
     /// <summary>A node with so many GPUs, and more cpus and memory than their tasks need.</summary>
     public static NodeSpec Node(string name, int gpus, string model = "H100") => new(
@@ -109,6 +117,13 @@ internal sealed record SharingWorld(RecordedWork Work, bool IsEndless)
             },
         };
     }
+
+    /// <summary>The world with the queues of a time.</summary>
+    public SharingWorld At(DateTimeOffset at) =>
+        this with { Queues = Changes.LastOrDefault(one => one.At <= at && !one.Queues.IsDefault)?.Queues ?? Queues };
+
+    public bool IsDrained(NodeId node, DateTimeOffset at) =>
+        Changes.LastOrDefault(one => one.At <= at && (one.Drained ?? one.Ready) == node)?.Drained is not null;
 
     /// <summary>The world with the nodes of one region, whose quotas count by themselves.</summary>
     public SharingWorld In(RegionId region) => this with

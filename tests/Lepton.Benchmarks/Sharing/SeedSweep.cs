@@ -53,7 +53,7 @@ internal sealed class SeedSweep(string seeds, string worlds)
         _ => throw new UsageException($"--worlds has '{name}'; choose from region, fleet and mixed."),
     };
 
-    private static IEnumerable<int> Range(string text) => text.Split("..") is { Length: <= 2 } ends
+    public static IEnumerable<int> Range(string text) => text.Split("..") is { Length: <= 2 } ends
         && int.TryParse(ends[0], out var first) && int.TryParse(ends[^1], out var last) && first >= 0 && first <= last
         ? Enumerable.Range(first, last - first + 1)
         : throw new UsageException($"--seeds has '{text}'; write a seed, or a range such as 1..1000.");
