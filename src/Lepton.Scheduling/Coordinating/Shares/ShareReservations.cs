@@ -68,26 +68,31 @@ internal sealed class ShareReservations(
         from reservation in All.ToList()
         let start = reservation.Start
         let first = start.Waiter.Queue
-        from lack in use.Lacking(start.Waiter, start.At).Select(one => (one.Node, one.Kind, one.Pool.Key.IsFirm))
-            .Concat(world.Kinds.Where(kind => reservation.Starves && start.At.Amounts[kind] > 0)
-                .Select(kind => (Node: first, Kind: kind, IsFirm: false))).ToList()
-        where lack.IsFirm || !reservation.BindsOnlyFirm
+        from lack in use.Lacking(start.Waiter, start.At).Select(one => (one.Node, one.Kind, one.Pool.Key))
+            .Concat(from kind in world.Kinds
+                    where reservation.Starves && start.At.Amounts[kind] > 0
+                    let nominal = world.PoolOf(ShareRole.Nominal, false, first, kind)
+                    where nominal?.Sum > 0
+                    select (Node: first, Kind: kind, nominal.Key)).ToList()
+        where lack.Key.IsFirm || !reservation.BindsOnlyFirm
         from region in Enumerable.Range(0, world.Reports.Length)
-        where !KeepsOrderItself(start.Waiter, region, lack.Node, lack.Kind, lack.IsFirm)
+        where !KeepsOrderItself(start.Waiter, region, lack.Kind, SharesOf(first, region, lack))
         from queue in world.Tree.Queues
-        where queue == first || (!reservation.Lends && !lack.IsFirm && world.PathOf(queue).Contains(lack.Node))
-        select (region, queue, lack.Kind, lack.IsFirm, queue != first);
+        where queue == first || (!reservation.Lends && !lack.Key.IsFirm && world.PathOf(queue).Contains(lack.Node))
+        select (region, queue, lack.Kind, lack.Key.IsFirm, queue != first);
 
     /// <summary>Whether a region has enough shares to reserve for a job, or could start it on any.</summary>
-    private bool KeepsOrderItself(Waiter waiter, int region, int node, int kind, bool isFirm) =>
+    private bool KeepsOrderItself(Waiter waiter, int region, int kind, long shares) =>
         waiter.Openings.Exists(at => at.Region == region && at.Amounts[kind] is > 0 and var amount
-            && ((at.Reserves && amount <= SharesOf(waiter.Queue, region, node, kind, isFirm))
+            && ((at.Reserves && amount <= shares)
                 || (at.Free > 0 && world.Holders.All(one => one.Region != region || one.Amounts[kind] == 0
                     || one.Amounts[kind] >= amount))));
 
-    private long SharesOf(int queue, int region, int node, int kind, bool isFirm) =>
-        world.PoolOf(ShareRole.Limit, isFirm, node, kind) is not { } limit ? QuotaBook.Unlimited
-        : world.PathOf(queue).Select(one => world.PoolOf(ShareRole.Kept, isFirm, one, kind)).Append(limit)
+    /// <summary>A region's share of a guarantee, or of a limit together with what is kept below it.</summary>
+    private long SharesOf(int queue, int region, (int Node, int Kind, FleetQuotaKey Key) of) =>
+        world.PathOf(queue).Where(_ => of.Key.Role == ShareRole.Limit)
+            .Select(node => world.PoolOf(ShareRole.Kept, of.Key.IsFirm, node, of.Kind))
+            .Append(world.PoolOf(of.Key.Role, of.Key.IsFirm, of.Node, of.Kind))
             .Sum(pool => pool?.Shares[region]?.Amount ?? 0);
 
     /// <summary>Whether a job has its quota once the work of its queue and of borrowers has ended.</summary>
