@@ -48,12 +48,13 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
                     foreach (var wait in same.DistinctBy(one => one.Shape).Where(_ => steps > 0))
                     {
                         var key = (wait.Shape, wait.Members, asker.Priority, wait.IsSurplus);
-                        if (!known.ContainsKey(key))
+                        if (!known.TryGetValue(key, out var more))
                         {
-                            known[key] = Offers(wait, asker, quotas ??= OfFleet(elsewhere), uses, ref steps, now);
+                            quotas ??= OfFleet(elsewhere);
+                            known[key] = more = Offers(wait, asker, quotas, uses, ref steps, now);
                         }
 
-                        offers = offers.AddRange(known[key]);
+                        offers = offers.AddRange(more);
                     }
 
                     var (count, job) = (same.Sum(one => one.Count), line.Key.Job);
