@@ -78,7 +78,10 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
     {
         await Task.Delay(Timeout.InfiniteTimeSpan, started).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        while (await Ask(new ListenerIsUp()) is Busy) await Task.Delay(Setup.Settings.ResendFirst, Setup.Clock);
+        while (await Ask(new ListenerIsUp()) is Busy)
+        {
+            await Task.Delay(Setup.Settings.ResendFirst, Setup.Clock, CancellationToken.None);
+        }
     }
 
     private bool IsAt(SiloAddress silo) => silo.Equals(GrainContext.Address.SiloAddress);
