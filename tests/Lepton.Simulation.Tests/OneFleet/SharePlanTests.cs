@@ -60,6 +60,16 @@ public sealed class SharePlanTests
     }
 
     [Fact]
+    public void Later_tasks_in_another_region_do_not_keep_the_guarantee_from_a_bound_job()
+    {
+        var fleet = Fleet([1, 1], Lab(1, 1)).Submit(0, 0, Gpus(1, 0), 50, 99, queue: "b")
+            .Submit(0, 1, Gpus(1, 1), 70, 99, priority: 0, queue: "a")
+            .Submit(5, 0, Gpus(1, 0), 9, priority: 90, queue: "a").Until(400);
+
+        Assert.InRange(fleet.FirstStart(2), 5, 260);
+    }
+
+    [Fact]
     public void A_borrower_gets_all_GPUs_of_unequal_regions() =>
         Assert.Equal(10, Fleet([8, 2], Lab(6, 4)).Submit(0, 0, Gpus(1), 999, 10).Until(10).Running(0));
 

@@ -44,8 +44,8 @@ internal sealed class ShareReservations(
         var reclaims = world.Tree.SettingsOf(queue).Reclaim == ReclaimPolicy.Any
             && _quotas.Owns(queue, start.At.Amounts);
         var since = request.LastStart > request.Since ? request.LastStart : request.Since;
-        var isOvertaken = world.Holders.Any(one => one.Queue == queue && one.Use.Priority <= request.Priority
-            && one.Use.LastStart > since + s_starvesAfter);
+        var isOvertaken = world.Starving.Contains(request.First) || world.Holders.Any(one => one.Queue == queue
+            && one.Use.Priority <= request.Priority && one.Use.LastStart > since + s_starvesAfter);
         All.Add(new(start, reclaims && _quotas.WouldBorrow(queue, start.At.Amounts), reclaims && isOvertaken));
     }
 

@@ -95,6 +95,9 @@ internal sealed class ShareWorld
 
     public SharePool[] Pools { get; }
 
+    /// <summary>The tasks that the plan before has found starving. What overtook them may have ended since.</summary>
+    public IReadOnlyCollection<TaskId> Starving { get; init; } = [];
+
     /// <summary>The queues with the guarantees of all regions, and without limits.</summary>
     public QueueDesk Desk { get; }
 

@@ -17,6 +17,7 @@ internal sealed class ShareBalancer(RegionSettings settings)
     private readonly Dictionary<RegionId, ImmutableArray<QueueUse>> _elsewhere = [];
     private Dictionary<Holding, DateTimeOffset> _takenOver = [];
     private HashSet<JobId> _preempting = [];
+    private TaskId[] _starving = [];
     private DateTimeOffset _next;
 
     public RegionSettings Settings { get; set; } = settings;
@@ -64,7 +65,9 @@ internal sealed class ShareBalancer(RegionSettings settings)
     /// <returns>Whether a share is on its way.</returns>
     private bool Plan(Moment now, Effects effects)
     {
-        var world = _reports.Values.Any(report => report.Position is not null) ? new ShareWorld(_reports.Values) : null;
+        var world = _reports.Values.Any(report => report.Position is not null)
+            ? new ShareWorld(_reports.Values) { Starving = _starving }
+            : null;
         _reports.Clear();
         _awaited.Clear();
         if (world is null) return false;
@@ -80,6 +83,7 @@ internal sealed class ShareBalancer(RegionSettings settings)
             _elsewhere[report.Region] = orders.Elsewhere(number);
         }
 
+        _starving = [.. plan.Reservations.All.Where(one => one.Starves).Select(one => one.Start.Waiter.Request.First)];
         _preempting = [.. plan.Stops.Select(one => one.Stop.For.Job).Except(_preempting)];
         return orders.HasTransfers || _preempting.Count > 0;
     }
