@@ -110,12 +110,18 @@ internal sealed class ShareOrders
             }
         }
 
-        // A region that still uses a share that it is to give must not use it again.
         foreach (var pool in _world.Pools.Where(pool => pool.Key.Role is ShareRole.Kept or ShareRole.Limit))
         {
             var (node, kind) = (_world.Tree.Find(pool.Key.Queue), _world.Desk.Kinds.NumberOf(pool.Key.Kind));
             for (var region = 0; region < pool.Targets.Length; region++)
             {
+                // Nothing starts on a changed limit while some region exceeds it.
+                if (pool.Shares[region] is { IsUnsettled: true } && pool.Shares.Any(one => one?.IsExceeded == true))
+                {
+                    yield return (region, pool.Key with { Role = ShareRole.Ceiling }, 0);
+                }
+
+                // A region that still uses a share that it is to give must not use it again.
                 if (pool.Targets[region] >= pool.Amounts[region] - Math.Max(0, pool.Unused(region))) continue;
                 var most = _plan.Use.HeldBy(region, node, kind, pool.Key.IsFirm);
                 yield return (region, pool.Key with { Role = ShareRole.Ceiling }, most);

@@ -25,6 +25,9 @@ internal sealed class SharePlan
     private readonly ShareVictims _victims;
     private readonly Precedence _precedence;
 
+    /// <summary>Later work that is like one of these cannot start either, until victims leave something over.</summary>
+    private readonly HashSet<string> _failed = [];
+
     /// <param name="choose">Picks among so many regions that could take a task; null takes the best one.</param>
     public SharePlan(ShareWorld world, RegionSettings settings, DateTimeOffset now, Func<int, int>? choose = null)
     {
@@ -39,7 +42,8 @@ internal sealed class SharePlan
         while (Starts.Count < MostStarts && lines.Min(order) is { } line)
         {
             var waiter = line.Peek();
-            var isServed = Serve(waiter, choose);
+            var isServed = !_failed.Contains(waiter.Likeness) && Serve(waiter, choose);
+            if (!isServed) _failed.Add(waiter.Likeness);
             if (!isServed) Reservations.Add(waiter);
             if (!isServed || --waiter.Left == 0) line.Dequeue();
             if (line.Count == 0) lines.Remove(line);
@@ -179,6 +183,7 @@ internal sealed class SharePlan
                 one.Holder.Use with { Task = one.Task }, request.First, request.Queue, request.Priority))));
         }
 
+        if (victims.Count > 0) _failed.Clear();
         VictimCount += victims.Count;
         _victims.Confirm();
     }

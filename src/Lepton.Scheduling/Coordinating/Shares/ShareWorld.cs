@@ -28,6 +28,10 @@ internal sealed class Waiter(int queue, ShareRequest request, List<Opening> open
     /// <summary>How many of them the plan has not served.</summary>
     public int Left { get; set; }
 
+    /// <summary>Equal for work of one queue that needs the same, and has the same offers.</summary>
+    public string Likeness => field ??= $"{queue} {request.IsFirm} {request.IsSurplus} " + string.Join(
+        ' ', openings.Select(at => (at.Region, string.Join(' ', at.Amounts), at.Free, at.Offer.Victims.Length)));
+
     public Contender Contender => new(
         Queue,
         new(Request.IsSurplus ? int.MinValue : Request.Priority, Request.SubmittedAt, Request.First.Job)

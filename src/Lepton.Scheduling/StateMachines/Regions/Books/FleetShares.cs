@@ -26,7 +26,7 @@ internal sealed class FleetShares(RegionBooks books)
     /// <summary>The coordinator's last order; null once it has expired.</summary>
     public GiveShares? Order { get; set; }
 
-    /// <summary>The coordinator is expected to settle changed limits. Until then they allow no start.</summary>
+    /// <summary>The coordinator has not seen the settings yet, so changed limits allow no start.</summary>
     public bool AwaitsOrder { get; set; } = true;
 
     /// <summary>Another region may have inherited the shares, so none is used.</summary>
@@ -161,13 +161,15 @@ internal sealed class FleetShares(RegionBooks books)
 
     private long AmountOf(FleetQuotaKey key, long first) => first + _gained.GetValueOrDefault(key);
 
-    /// <summary>A new limit withholds nothing, but is not settled.</summary>
+    /// <summary>By how much a total was lowered since it was settled; all of a new one.</summary>
     private long Withheld(ShareStatus share) => share.Quota.Role is not (ShareRole.Kept or ShareRole.Limit) ? 0
         : _settled.TryGetValue(share.Quota, out var before) ? before - share.Total
         : share.Total;
 
-    private long Usable(ShareStatus share) =>
-        Math.Max(share.Floor, share.Amount - (_settled.ContainsKey(share.Quota) ? Withheld(share) : 0));
+    /// <summary>The transfers of a new limit may be those of an earlier, higher one.</summary>
+    private long Usable(ShareStatus share) => Math.Max(
+        share.Floor,
+        _settled.ContainsKey(share.Quota) ? share.Amount - Withheld(share) : Math.Min(share.Amount, share.First));
 
     private FleetQuotaKey UndividedKeyOf(QueueSettings queue, QuotaSettings quota) =>
         new(queue.Name, quota.Kind, quota.Fleet ?? 0, _regions);

@@ -60,7 +60,7 @@ internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, Com
         var until = _report.At + (books.Settings.RegionBeatEvery * BeatsOfOrder);
         if (!_report.IsOpen || order.Stamp != (books.Tenure.Epoch, _report.Number) || until <= now.At) return Ack.Done;
         var (row, before) = (books.Tenure.Row, _shares.Order?.Ceilings ?? []);
-        (_report.IsOpen, _orderedUntil, _shares.Order) = (false, until, order);
+        (_report.IsOpen, _awaitsUntil, _orderedUntil, _shares.Order) = (false, default, until, order);
         var unused = _shares.All.Select(_shares.WithUse)
             .ToDictionary(one => one.Quota, one => Math.Min(one.Unused, one.Amount - one.Floor));
         foreach (var known in order.Stored.Concat(order.Inherited.Where(one => IsLost(one.From, now))))
@@ -123,7 +123,7 @@ internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, Com
             .Where(one => one.Region == books.Self && one.Until != default).ToList();
         var isHome = books.Buddies.HeldSince != Epoch.None && leases.Exists(one => one.Until > now.At);
         if (_orderedUntil <= now.At) _shares.Order = null;
-        _shares.AwaitsOrder = _shares.Order is not null || now.At < _awaitsUntil;
+        _shares.AwaitsOrder = now.At < _awaitsUntil;
         _shares.IsFrozen = _shares.Order is null && ((leases.Count > 0 && !isHome) || now.At < _recallsUntil);
         return before != (_shares.Order?.Ceilings.Length ?? 0, _shares.AwaitsOrder, _shares.IsFrozen);
     }

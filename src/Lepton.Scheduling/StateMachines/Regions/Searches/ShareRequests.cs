@@ -19,8 +19,8 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
     /// <summary>So many tasks of a request are tried. If all fit, the capacity says how many more do.</summary>
     private const int MostTasks = 64;
 
-    /// <summary>After so many steps of search, a queue's later requests wait for the next report.</summary>
-    private const long StepsOfQueue = 100_000;
+    /// <summary>The queues share so many steps of search. Later requests of a queue get no offer.</summary>
+    private const long MostSteps = 400_000;
 
     private readonly QueueDesk _desk = books.Desk;
 
@@ -32,10 +32,12 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
             flight => flight.Task.Job, DateTimeOffset.MinValue, (last, one) => one.Since > last ? one.Since : last)
             .ToDictionary();
         QuotaBook? quotas = null;
-        foreach (var queue in _desk.Tree.Queues.Where(uses.TakesPart))
+        var queues = _desk.Tree.Queues.Where(uses.TakesPart).ToList();
+        searches.Victims.BeginPass(now);
+        foreach (var queue in queues)
         {
             var known = new Dictionary<(TaskShape, int Members, int Priority, bool), ImmutableArray<ShareOffer>>();
-            var steps = StepsOfQueue;
+            var steps = MostSteps / queues.Count;
             var lines = (books.Queue.LinesOf(_desk.Tree.NameOf(queue))?.Rows ?? [])
                 .Where(line => line is not { Count: 0, Claims: null } || line.Own?.IsElastic == true).Take(MostJobs);
             foreach (var line in lines)
@@ -140,7 +142,7 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
         var canRent = books.Ledger.Rentable.MostOf(shape) > 0 && !wait.IsSurplus;
         if (!canRent && !books.Models.CouldRunOnReady(shape, asker.Members)) return [];
         var offers = ImmutableArray.CreateBuilder<ShareOffer>();
-        searches.Victims.BeginPass(now);
+        if (books.HasElastic) searches.Victims.BeginPass(now);      // A search uses up the surplus that it takes.
         foreach (var (_, amounts, search) in searches.Victims.OpenWith(quotas, shape, asker, wait.IsSurplus))
         {
             var (free, victims) = (0, ImmutableArray.CreateBuilder<ImmutableArray<ShareUse>>());
@@ -157,7 +159,7 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
             }
 
             foreach (var (queue, change) in charged) quotas.Release(queue, change);
-            steps -= search.Steps;
+            steps -= search.Steps + books.Flights.Here;
             offers.Add(new(uses.AmountsOf(amounts), free == MostTasks ? int.MaxValue : free, victims.ToImmutable())
             {
                 CanRent = canRent,
