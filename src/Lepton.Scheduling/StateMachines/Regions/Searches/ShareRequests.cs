@@ -19,6 +19,9 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
     /// <summary>So many tasks of a request are tried. If all fit, the capacity says how many more do.</summary>
     private const int MostTasks = 64;
 
+    /// <summary>Each waiting task is offered so many sets of victims, because other work may take the first.</summary>
+    private const int SetsOfTask = 4;
+
     /// <summary>The queues share so many steps of search. Later requests of a queue get no offer.</summary>
     private const long MostSteps = 400_000;
 
@@ -36,7 +39,7 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
         searches.Victims.BeginPass(now);
         foreach (var queue in queues)
         {
-            var known = new Dictionary<(TaskShape, int Members, int Priority, bool), ImmutableArray<ShareOffer>>();
+            var known = new Dictionary<(Wait, int Priority), ImmutableArray<ShareOffer>>();
             var steps = MostSteps / queues.Count;
             var lines = (books.Queue.LinesOf(_desk.Tree.NameOf(queue))?.Rows ?? [])
                 .Where(line => line is not { Count: 0, Claims: null } || line.Own?.IsElastic == true).Take(MostJobs);
@@ -47,9 +50,11 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
                     var (first, offers) = (same.First(), ImmutableArray<ShareOffer>.Empty);
                     var asker = Askers.Of(books, first.Task, now) with { Members = first.Members };
                     if (asker.Queue != queue) continue;
-                    foreach (var wait in same.DistinctBy(one => one.Shape).Where(_ => steps > 0))
+                    var (count, job) = (same.Sum(one => one.Count), line.Key.Job);
+                    foreach (var one in same.DistinctBy(one => one.Shape).Where(_ => steps > 0))
                     {
-                        var key = (wait.Shape, wait.Members, asker.Priority, wait.IsSurplus);
+                        var wait = one with { Task = default, Group = "", Count = Math.Min(count, MostTasks) };
+                        var key = (wait, asker.Priority);
                         if (!known.TryGetValue(key, out var more))
                         {
                             quotas ??= OfFleet(elsewhere);
@@ -59,7 +64,6 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
                         offers = offers.AddRange(more);
                     }
 
-                    var (count, job) = (same.Sum(one => one.Count), line.Key.Job);
                     var isHeld = Math.Min(count, held.GetValueOrDefault(job));
                     held[job] = held.GetValueOrDefault(job) - isHeld;
                     all.Add(new(first.Task, first.Group, line.Queue, line.Key.Priority, line.Key.SubmittedAt, count)
@@ -147,7 +151,8 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
         {
             var (free, victims) = (0, ImmutableArray.CreateBuilder<ImmutableArray<ShareUse>>());
             var charged = new List<(int Queue, long[] Amounts)>();
-            while (free + victims.Count < MostTasks && search.Find() is { } found)
+            while (free + victims.Count < MostTasks && victims.Count / SetsOfTask < wait.Count
+                && search.Find() is { } found)
             {
                 if (found.Tasks.Count == 0 && victims.Count == 0) free++;
                 else victims.Add([.. found.Tasks.Select(one => uses.Of(one, found.Surplus.Contains(one.Task), now))]);
