@@ -149,6 +149,8 @@ internal sealed class Fleet : IAsyncDisposable
     {
         for (var left = Programs.OfHome(Home); left.Count > 0; left = Programs.OfHome(Home))
         {
+            // All stop first. A keeper that saw its task die would record a failure of the program.
+            foreach (var pid in left) Programs.Signal(pid, Programs.SigStop);
             foreach (var pid in left) Programs.Signal(pid, Programs.SigKill);
         }
 

@@ -28,8 +28,8 @@ public sealed class KillTests
         fleet.Start();
         await fleet.Eventually("the sample to end after the restart", async client => TaskStates.IsJobOver((await client.GetJobAsync(job)).State));
 
-        Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
         await AssertOneOutcomeEach(fleet, job);
+        Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
         var after = await Ended(fleet, job);
         foreach (var (id, attempt) in before) Assert.Equal(attempt, after[id]);      // what was accepted before the kill stands as it was
 
@@ -174,7 +174,8 @@ public sealed class KillTests
         await foreach (var task in new JobHandle(client, job).TasksAsync())
         {
             var detail = await client.GetTaskAsync(task.Id);
-            Assert.Equal("Succeeded", detail.State);
+            Assert.True(
+                detail.State == "Succeeded", $"{task.Id} is {detail.State}: {string.Join('\n', detail.Attempts)}");
             Assert.Single(detail.Attempts, a => a.End == Accepted);
             Assert.Equal(Accepted, detail.Attempts[^1].End);
             Assert.All(detail.Attempts, a => Assert.NotNull(a.End));
