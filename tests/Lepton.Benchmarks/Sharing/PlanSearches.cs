@@ -1,6 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling;
-using Lepton.Scheduling.Coordinating.Shares;
+using Lepton.Scheduling.StateMachines.Coordinators.Shares;
 using Lepton.Simulation.Sharing;
 
 namespace Lepton.Benchmarks.Sharing;

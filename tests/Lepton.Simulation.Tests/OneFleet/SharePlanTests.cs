@@ -28,14 +28,18 @@ public sealed class SharePlanTests
         Assert.Equal((0, 4, 4), (fleet.Stops(0), fleet.Stops(1), fleet.Running(2)));
     }
 
-    [Fact]
-    public void Higher_priority_preempts_in_two_regions_within_one_grace_period()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Higher_priority_preempts_in_two_regions_only_by_the_stops_of_the_plan(bool hasStops)
     {
         var fleet = Fleet([4, 4], Lab(4)).Submit(0, 0, Gpus(2, 0), 999, priority: 10, queue: "a")
             .Submit(0, 1, Gpus(2, 1), 999, priority: 10, queue: "a")
-            .Submit(90, 0, Gpus(4), 999, priority: 90, queue: "a").Until(120);
+            .Submit(90, 0, Gpus(4), 999, priority: 90, queue: "a");
+        fleet.Replay.Fleet.Network = (_, _, message) =>
+            message is GiveShares order && !hasStops ? order with { Stops = [] } : message;
 
-        Assert.InRange(fleet.FirstStart(2), 95, 99);
+        Assert.Equal(hasStops, fleet.Until(120).FirstStart(2) is >= 95 and <= 99);
     }
 
     [Fact]

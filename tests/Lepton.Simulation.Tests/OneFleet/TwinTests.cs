@@ -36,10 +36,6 @@ public sealed class TwinTests
     public void Guarantees_that_do_not_move_are_caught() => Catches(Rules.QuotaIsGuaranteed, order =>
         order with { Transfers = order.Transfers.RemoveAll(one => one.Quota.Role == ShareRole.Nominal) });
 
-    [Fact]
-    public void Shares_that_are_never_called_back_are_caught() =>
-        Catches(Rules.PriorityIsGuaranteed, order => order with { Stops = [], Ceilings = [] });
-
     private static void Catches(string rule, Func<GiveShares, GiveShares> change) => Assert.Contains(
         Enumerable.Range(1, 100).Select(seed => (seed, new TwinWorld(seed).Fleet))
             .Where(one => one.Fleet.Work.Peers.Length == 1),

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Model;
-using Lepton.Scheduling.Coordinating.Shares;
 using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 namespace Lepton.Scheduling.StateMachines.Coordinators;
 

@@ -1,6 +1,6 @@
 using Lepton.Model;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>The shares of one guarantee, limit or budget in all regions of a plan, and where they are to be.</summary>
 /// <remarks>All amounts are beyond the regions' floors, and listed by the regions' numbers.</remarks>

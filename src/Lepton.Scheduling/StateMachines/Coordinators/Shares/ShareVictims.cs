@@ -2,7 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Preempting;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>Chooses the victims of one waiting task in all regions, and takes them out of the planned use.</summary>
 /// <remarks>A region's own search names the victims on its nodes. Those for a limit may run anywhere.</remarks>

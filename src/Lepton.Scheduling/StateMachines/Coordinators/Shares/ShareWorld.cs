@@ -3,7 +3,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>Equal tasks or gangs that hold quota in one region.</summary>
 /// <param name="Amounts">What each of them holds.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Model;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>Turns a plan into one order for each region.</summary>
 internal sealed class ShareOrders

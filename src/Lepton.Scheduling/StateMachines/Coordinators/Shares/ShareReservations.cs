@@ -1,7 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>The quota that is kept for the first job of a queue.</summary>
 /// <param name="Lends">Other queues may borrow the quota, because the job can reclaim it.</param>

@@ -1,7 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>What the queues will hold in each region, and which shares of the limits that needs.</summary>
 /// <remarks>It follows <see cref="QuotaBook"/>. Cost: O(depth × kinds × regions) for each charge.</remarks>

@@ -2,7 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>One waiting task or gang that the plan lets start in a region, or reserves quota for.</summary>
 internal sealed record PlannedStart(Waiter Waiter, Opening At)

@@ -1,7 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
 
-namespace Lepton.Scheduling.Coordinating.Shares;
+namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 
 /// <summary>Says where each share is to be, so that each region by itself does what a plan has decided.</summary>
 /// <remarks>
