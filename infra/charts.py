@@ -1,4 +1,4 @@
-"""Draws the manual's charts from its own tables, so that each number is written once.
+"""Draws the manual's charts from the benchmarks' tables, so that each number is written once.
 
 Run `python3 infra/charts.py` after a change to one of the tables. It writes SVG files into infra/docs/pictures.
 """
@@ -10,6 +10,7 @@ from html import escape
 from pathlib import Path
 
 DOCS = Path(__file__).resolve().parent / "docs"
+BENCHMARKS = Path(__file__).resolve().parents[1] / "tests" / "Lepton.Benchmarks"
 WIDTH = 760
 PLOT_LEFT = 230
 PLOT_RIGHT = 720
@@ -31,7 +32,7 @@ class TableError(Exception):
 
 def read_table(page: str, columns: list[str]) -> list[Row]:
     """Returns the rows of the first table on a page that has all these columns."""
-    text = (DOCS / page).read_text(encoding="utf-8")
+    text = (BENCHMARKS / page).read_text(encoding="utf-8")
     for table in re.findall(r"(?:^\|.*\n)+", text, re.MULTILINE):
         lines = [[cell.strip(" `*") for cell in line.strip("|").split("|")] for line in table.splitlines()]
         header, rows = lines[0], lines[2:]
@@ -125,7 +126,7 @@ class Chart:
 
 def completion_chart() -> str:
     policies = ["fifo", "shortest", "elastic"]
-    suites = read_table("reference/completion-times.md", ["suite", *policies, "published"])
+    suites = read_table("docs/completion-times.md", ["suite", *policies, "published"])
     bars: dict[str, list[tuple[str, str, str]]] = {}
     for suite in suites:
         results = [result.rpartition(" ") for result in suite["published"].split(", ")]
@@ -156,7 +157,7 @@ def completion_chart() -> str:
 
 def regions_chart() -> str:
     policies = ["shortest", "elastic"]
-    cases = read_table("reference/completion-times.md", ["case", *policies])
+    cases = read_table("docs/completion-times.md", ["case", *policies])
     highest = max(number(case[policy]) for case in cases for policy in policies)
     chart = Chart(
         "The price of three regions",
@@ -180,7 +181,7 @@ def regions_chart() -> str:
 def packing_chart() -> str:
     workloads = [
         (row["task list"], best_fit, fgd, number(row["Lepton"]))
-        for row in read_table("reference/performance.md", ["task list", "best fit", "FGD", "Lepton"])
+        for row in read_table("README.md", ["task list", "best fit", "FGD", "Lepton"])
         if (best_fit := published_value(row["best fit"])) and (fgd := published_value(row["FGD"]))
     ]
     if not workloads:

@@ -33,7 +33,8 @@ public sealed partial class WordingTests
     [Fact]
     public void The_manual_and_the_alerts_use_the_usual_terms() =>
         AssertNone(
-            Files(["README.md", "infra/docs", "infra/examples", "infra/observability"], ".md", ".yaml", ".json"),
+            Files(["README.md", "infra/docs", "infra/examples", "infra/observability"], ".md", ".yaml", ".json")
+                .Concat(Files(["infra/skills", "tests/Lepton.Benchmarks", "src/Lepton.Optimising"], ".md")),
             text => text.Split('\n'));
 
     [Theory]
@@ -56,7 +57,7 @@ public sealed partial class WordingTests
     private static (Regex, string) Term(string pattern, string instead) =>
         (new Regex($@"\b{pattern}\b(?!\()"), instead);
 
-    private static void AssertNone(List<string> files, Func<string, IEnumerable<string>> textsOf)
+    private static void AssertNone(IEnumerable<string> files, Func<string, IEnumerable<string>> textsOf)
     {
         Assert.NotEmpty(files);
         var faults = files

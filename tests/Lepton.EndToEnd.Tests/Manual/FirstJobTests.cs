@@ -36,6 +36,26 @@ public sealed partial class FirstJobTests
         }
     }
 
+    [Fact]
+    public async Task The_commands_of_the_skill_run_a_training()
+    {
+        await using var fleet = new Fleet();
+        fleet.StartUp("--regions", "1", "--cpus", "4", "--gpus", "1xH100", "--emulated");
+        await fleet.Eventually("the region to be ready", async client =>
+            (await client.ListRegionsAsync()).Items is [{ ReadyNodes: 1 }]);
+        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "skills", "lepton", "SKILL.md"));
+        var blocks = Block().Matches(page.ReplaceLineEndings("\n"))
+            .ToLookup(match => match.Groups[1].Value, match => match.Groups[2].Value);
+        var folder = Directory.CreateDirectory(Path.Combine(fleet.Home, "skill")).FullName;
+        File.Copy(RepositoryRoot.PathOf("infra", "examples", "checkpoints", "train.py"), $"{folder}/train.py");
+        await File.WriteAllTextAsync($"{folder}/job.yaml", blocks["yaml"].Single());
+
+        var (exit, output) = await Shell(fleet, folder, string.Concat(blocks["sh"]));
+
+        Assert.True(exit == 0, output);
+        Assert.Single(Directory.GetFiles($"{folder}/results", "result.json", SearchOption.AllDirectories));
+    }
+
     private static async Task<(int ExitCode, string Output)> Shell(Fleet fleet, string folder, string commands)
     {
         var script = $"set -eu\nlepton() {{ dotnet '{Programs.Cli}' \"$@\"; }}\n{commands}";

@@ -6,7 +6,9 @@ namespace Lepton.House.Tests.Manual;
 internal static class ManualFaults
 {
     /// <summary>Pages written by hand for readers: what stands in blocks there has to be true.</summary>
-    public static bool IsChecked(string path) => path is "README.md" or "CHANGELOG.md" || path.StartsWith("infra/", StringComparison.Ordinal) || path.StartsWith("silos/", StringComparison.Ordinal);
+    public static bool IsChecked(string path) => path is "README.md" or "CHANGELOG.md"
+        || ((string[])["infra/", "silos/", "tests/Lepton.Benchmarks/", "src/Lepton.Optimising/"])
+        .Any(folder => path.StartsWith(folder, StringComparison.Ordinal));
 
     public static IEnumerable<string> Of(ManualPage page, ApiRules api)
     {
