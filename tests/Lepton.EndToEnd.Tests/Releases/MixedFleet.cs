@@ -23,6 +23,9 @@ internal sealed class MixedFleet(string release, bool hasHttps) : IAsyncDisposab
 
     public DrillFolder Folder { get; } = new(Directory.CreateTempSubdirectory("lepton-mixed-").FullName);
 
+    /// <summary>Further lines of each region's file.</summary>
+    public string Settings { get; init; } = "";
+
     public string Logs => string.Concat(
         Directory.GetFiles(Folder.Path, "*.log").Order().Select(log => $"\n{log}:\n{File.ReadAllText(log)}"));
 
@@ -145,6 +148,7 @@ internal sealed class MixedFleet(string release, bool hasHttps) : IAsyncDisposab
         times: {nodeLease: 45s, delegationLease: 3m}
         {{(hasHttps ? $"https: {{listen: '127.0.0.1:{Port(region, 3)}'}}" : "")}}
         {{(region == Witness ? "" : $"buddies: [{Other(region)}]")}}
+        {{(region == Witness ? "" : Settings)}}
         fleet: [{{string.Join(", ", s_voters.Select(EntryOf))}}]
         """;
 
