@@ -23,8 +23,9 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RegionSear
     public DateTimeOffset? Next { get; private set; }
 
     /// <summary>Whether a waiting task needs no look, because its download continues.</summary>
-    public bool Waits(TaskId leader) => books.Holds.IsPrefetching(leader) && !books.Holds.IsExpected(leader)
-        && _book.StateOf(leader) is { } state && (state.Phase == PrefetchPhase.Downloading || GoesBack(leader, state));
+    public bool Waits(TaskId leader, Moment now) => books.Holds.IsPrefetching(leader)
+        && !books.Holds.IsExpected(leader) && _book.StateOf(leader) is { } state
+        && (state.Phase == PrefetchPhase.Downloading || GoesBack(leader, state, now));
 
     /// <summary>Orders the downloads that these starts need. Returns true if the starts must wait for them.</summary>
     public bool Defers(ReadOnlySpan<StartProposal> starts, TaskShape shape, Moment now, Effects effects) =>
@@ -50,7 +51,7 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RegionSear
         {
             var (leader, state) = (members.Key, _book.StateOf(members.Key));
             var isLost = members.Any(one => books.Ledger.Find(one.Node)?.Phase != NodePhase.Ready);
-            var goesBack = state is not null && GoesBack(leader, state);
+            var goesBack = state is not null && GoesBack(leader, state, now);
             if (isLost || goesBack) commit.Release(leader);
             else if (state?.Phase == PrefetchPhase.Downloading) Renew(leader, state, now);
             foreach (var one in members)
@@ -78,7 +79,7 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RegionSear
         var runs = Array.ConvertAll(starts, start => (Run: orders.RunOf(start), start.Place.Node!));
         if (!runs.Any(one => one.Run.Resumes) || starts.Any(start => orders.BuildsFirst(start))) return false;
         if (Order(runs, now, effects) is not { } state) return false;
-        if (state.Phase != PrefetchPhase.Downloading && !GoesBack(asker.Task, state)) return false;
+        if (state.Phase != PrefetchPhase.Downloading && !GoesBack(asker.Task, state, now)) return false;
         var places = starts.Select(start => start.Place).ToList();
         var shapes = starts.Select(start => books.Neighbours.PendingShape(start.By.Task)!);
         var pieces = RolePlan.PiecesOf(books.Desk, shapes.Zip(places));
@@ -128,8 +129,10 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RegionSear
         CheckpointProfile.RegionOf(one.Order.Restore.References.FirstOrDefault());
 
     /// <summary>Whether a waiting task should resume where its checkpoint is, because that did not arrive.</summary>
-    private bool GoesBack(TaskId leader, PrefetchState state) => state.Phase == PrefetchPhase.Failed
+    /// <remarks>If that region is lost, the task starts here, and its attempt takes a set that it can reach.</remarks>
+    private bool GoesBack(TaskId leader, PrefetchState state, Moment now) => state.Phase == PrefetchPhase.Failed
         && SourceOf(_book.Find(leader)!) is { } source && source != books.Self
+        && !(books.Peers.Find(source) is { } peer && books.Peers.IsDelegationLost(peer, now.At))
         && books.Queue.Find(leader) is { Claim: null } waiting && waiting.MoveTo != source;
 
     private void SendToCheckpoint(NodePrefetch one, string? failure, Effects effects)

@@ -185,7 +185,7 @@ internal sealed class GangPass(
         var before = _members[0].Before;
         _name = name;
         if (CountAllowed(group, GateKinds.Task, now) < _members.Count) return false;
-        if (prefetcher.Waits(name)) return false;
+        if (prefetcher.Waits(name, now)) return false;
         _closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
 
         // It begins at the end of the pass: who is placed before that sees it only where neighbours are counted.
@@ -338,7 +338,7 @@ internal sealed class GangPass(
             return false;
         }
 
-        if (prefetcher.Waits(_members[0].Before!.Task)) return false;
+        if (prefetcher.Waits(_members[0].Before!.Task, now)) return false;
         if (Restarts(guest.Task.Job) && AreLeaving(guest.Task.Job, now)) return false;
         var asker = _runTimes.AskerOf(guest, guest.Run.Template, queue, now) with
         {

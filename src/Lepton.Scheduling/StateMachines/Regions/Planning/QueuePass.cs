@@ -287,7 +287,7 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (_prefetcher.Waits(task.Task)) return false;
+        if (_prefetcher.Waits(task.Task, now)) return false;
         var asker = _runTimes.AskerOf(task, template, queue, now);
         var shape = _neighbours.Among(task);
         using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
@@ -329,7 +329,7 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (_prefetcher.Waits(new(job.Job, index))) return false;
+        if (_prefetcher.Waits(new(job.Job, index), now)) return false;
         var beside = group.HasManyCopied ? _near.PlacesBeside(job.Spec.Tenant, job.Job, group.TemplateOf(index)) : "";
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Regions;
 
 namespace Lepton.Scheduling.Tests.StateMachines.Regions.Moving;
 
@@ -100,6 +101,24 @@ public sealed class LargeCheckpointTests
         Pass(s_minute);
 
         Assert.Equal(new LinkRate(Some.West, 8), Assert.Single(_region.RowAs<RegionRow>().LinkRates));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_failed_download_sends_no_task_to_a_lost_region(bool isLost)
+    {
+        Train();
+        var order = Assert.Single(Interrupt(from: Some.West));
+        if (isLost) _region.Pass(3 * s_minute);
+
+        _region.Ask(new PrefetchEnded(new(Some.Task(), order.Number, PrefetchPhase.Failed)));
+        _region.Pass(TimeSpan.FromSeconds(2));
+
+        var waiting = ((RegionMachine)_region.Shell.Machine).Books.Queue.Find(Some.Task());
+        var isSent = waiting is null || $"{waiting.Message}".Contains("did not arrive", StringComparison.Ordinal);
+        Assert.Equal(!isLost, isSent);
+        Assert.Single(_region.Dispatches(), one => one.Node == Some.N1);
     }
 
     [Theory]
@@ -214,13 +233,14 @@ public sealed class LargeCheckpointTests
     });
 
     /// <summary>Ends the attempts, and returns the prefetches that follow.</summary>
-    private List<Prefetch> Interrupt(int members = 1, NodeId? writer = null)
+    private List<Prefetch> Interrupt(int members = 1, NodeId? writer = null, RegionId? from = null)
     {
         for (var index = 0; index < members; index++)
         {
             _life.Frees(_region, Some.Attempt(1, index));
             var waits = RegionHarness.Waits(index, 1, AttemptEndCause.Preempted);
-            _region.Ask(waits with { RestoreFrom = $"us-east/{index}", Checkpoint = new(Bytes) { Node = writer } });
+            var reference = $"{from ?? Some.East}/{index}";
+            _region.Ask(waits with { RestoreFrom = reference, Checkpoint = new(Bytes) { Node = writer } });
         }
 
         return [.. _region.AllSent.Select(sent => sent.Body).OfType<Prefetch>()];
