@@ -25,6 +25,7 @@ public sealed class SharingSeedsTests
     [InlineData(200874, "a lower priority makes its queue borrow during a preemption")]
     [InlineData(300658, "victims stop for a borrower while a new owner waits for its hold")]
     [InlineData(400959, "a borrower preempts in its queue for a free GPU that an owner waits for")]
+    [InlineData(910158, "a task gives up the hold that it has taken, and new victims start there")]
     public void In_a_region_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.Run(seed).IsEmpty, fault);
 
@@ -35,10 +36,13 @@ public sealed class SharingSeedsTests
     [InlineData(300322, "a borrower stops victims just before a smaller one takes its hold")]
     [InlineData(300810, "a later task of the same job keeps the only victims")]
     [InlineData(400572, "later tasks are sent to a region that has declined an equal one")]
+    [InlineData(910656, "a reservation ends a hold whose victim is stopping")]
     public void In_a_fleet_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunFleet(seed).IsEmpty, fault);
 
     [Theory]
+    [InlineData(417, "a task preempts for quota that it could borrow a moment later")]
+    [InlineData(465, "a bid stops its victims although those of a lost bid stay")]
     [InlineData(200360, "nodes stay held for a gang that has finished")]
     [InlineData(200397, "an elastic gang counts twice in the pass that starts it")]
     [InlineData(200505, "a task waits for inherited victims that it does not need")]
@@ -47,6 +51,8 @@ public sealed class SharingSeedsTests
     [InlineData(400392, "a task preempts for free quota that a late job could reclaim")]
     [InlineData(400688, "the target of a planned move delays an owner")]
     [InlineData(400775, "the reservation of a later task of its job keeps a task from preempting")]
+    [InlineData(910263, "a task preempts a borrower, and the next one takes a hold that fits both")]
+    [InlineData(910322, "a lower priority lets two borrowers change places by fair share")]
     [InlineData(400798, "a guest restarts in its host and moves by a bid at once")]
     [InlineData(400857, "a victim stops beside capacity that is held for a move")]
     public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>

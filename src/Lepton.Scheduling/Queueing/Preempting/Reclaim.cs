@@ -95,6 +95,15 @@ internal sealed class Reclaim
         return could;
     }
 
+    /// <summary>The same, but without preemption for fair share.</summary>
+    public bool CouldReclaimFrom(int queue, long[] givenUp)
+    {
+        _quotas.Release(_preemptor.Queue, givenUp);
+        var could = OwnsAgainst(queue);
+        _quotas.Charge(_preemptor.Queue, givenUp);
+        return could;
+    }
+
     /// <summary>Whether the preemptor is within its quota against a queue, without giving anything up.</summary>
     public bool OwnsAgainst(int queue) => Fork(queue, out var own, out _) && MayReclaim(own);
 
@@ -171,9 +180,10 @@ internal sealed class Reclaim
         return false;
     }
 
-    /// <summary>Whether a queue would borrow a lacking resource even without some of its tasks.</summary>
+    /// <summary>Whether a queue would borrow a resource that counts here even without some of its tasks.</summary>
     public bool BorrowsWithout(int queue, List<RunningTask> tasks) => Enumerable.Range(0, _lacking.Length).Any(kind =>
-        _lacking[kind] && _quotas.BorrowedBy(queue, kind) > tasks.Sum(task => task.Amounts.ElementAtOrDefault(kind)));
+        (_lacking[kind] || _claimed[kind])
+        && _quotas.BorrowedBy(queue, kind) > tasks.Sum(task => task.Amounts.ElementAtOrDefault(kind)));
 
     private bool WasBorrowing(int queue)
     {

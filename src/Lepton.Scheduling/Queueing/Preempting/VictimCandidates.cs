@@ -14,6 +14,9 @@ internal static class VictimCandidates
     {
         var found = new List<VictimCandidate>();
         var lowerWork = new Dictionary<(int Queue, int Priority), long?>();
+        var withinQuota = new Dictionary<(int Queue, int Priority, bool IsHold), bool>();
+        var holds = running.Where(one => one is { IsPreemptible: true, HeldFrom: not null })
+            .OrderBy(one => (-one.Priority, one.Task)).ToLookup(one => one.Queue);
         var givenUp = new long[preemptor.Amounts.Length];
         foreach (var task in running)
         {
@@ -22,13 +25,14 @@ internal static class VictimCandidates
             if (task.Queue == preemptor.Queue) Amounts.Add(givenUp, task.Amounts, 1);
         }
 
-        var queues = new Dictionary<int, (bool MayTake, bool ProtectsSurplus)>();
+        var queues = new Dictionary<int, (bool MayTake, bool ProtectsSurplus, int MostPriority)>();
         foreach (var task in running)
         {
             if (task.Queue == preemptor.Queue || task.Task.Job == preemptor.Replaces) continue;
             if (!queues.TryGetValue(task.Queue, out var queue))
             {
-                queue = (reclaim.CouldTakeFrom(task.Queue, givenUp), reclaim.ProtectsSurplusOf(task.Queue));
+                var could = reclaim.CouldTakeFrom(task.Queue, givenUp);
+                queue = (could, reclaim.ProtectsSurplusOf(task.Queue), could ? MostPriority(task.Queue) : 0);
                 queues.Add(task.Queue, queue);
             }
 
@@ -37,7 +41,8 @@ internal static class VictimCandidates
             // Only an owner takes over another queue's hold. Two borrowers would take it from each other for ever.
             if (task.HeldFrom is not null && !reclaim.OwnsAgainst(task.Queue)) continue;
             var isBorrowed = reclaim.IsBorrowed(task);
-            var mayTake = queue.MayTake && isBorrowed;
+            var mayTake = queue.MayTake && isBorrowed && task.Priority <= queue.MostPriority
+                && !OnlyLaterHoldsBorrow(task);
             var yields = task.IsSpare && (preemptor.OnlyReclaims || task.Surplus!.From > now
                 ? mayTake && rules.MayPreempt(preemptor, task with { IsPreemptible = true })
                 : isBorrowed || !queue.ProtectsSurplus);
@@ -56,6 +61,23 @@ internal static class VictimCandidates
             task.IsSpare && task.Surplus!.From <= now && !preemptor.OnlyReclaims ? VictimKind.Surplus : null);
 
         long ReadyAt(DateTimeOffset time) => time > now ? time.UtcTicks : 0;
+
+        // By fair share, a former victim takes only a queue's lowest priority. A higher one would preempt that
+        // priority in turn, and could then take the capacity back.
+        int MostPriority(int queue) => !preemptor.WasPreempted || reclaim.CouldReclaimFrom(queue, givenUp)
+            ? int.MaxValue
+            : running.Where(one => one.Queue == queue && one is { IsPreemptible: true, HeldFrom: null })
+                .Min(one => (int?)one.Priority) ?? int.MaxValue;
+
+        // Later holds turn neither running work nor their queue's first hold into a borrower.
+        bool OnlyLaterHoldsBorrow(RunningTask task)
+        {
+            var key = (task.Queue, task.Priority, IsHold: task.HeldFrom is not null);
+            if (key.IsHold && holds[task.Queue].FirstOrDefault()?.Task != task.Task) return false;
+            if (withinQuota.TryGetValue(key, out var known)) return known;
+            var later = holds[task.Queue].Where(one => one.Priority <= task.Priority && one.Task != task.Task).ToList();
+            return withinQuota[key] = later.Count > 0 && !reclaim.BorrowsWithout(task.Queue, later);
+        }
 
         long? LowerReadyAt(RunningTask hold)
         {
@@ -82,6 +104,12 @@ internal static class VictimCandidates
             if (byRight is not { } right) return true;
             var readyAt = ReadyAt(rules.ProtectedUntil(preemptor, task));
             var whole = new VictimCost(readyAt, PreemptionRules.RankOf(right, task), lost, 1) { Size = size };
+
+            // What is being freed for a lower priority is there first, and may serve several tasks.
+            if (right == VictimKind.LowerPriority && task.HeldFrom == DateTimeOffset.MinValue)
+            {
+                whole = whole with { Rank = PreemptionRules.RankOf(VictimKind.BorrowedSurplus, task) };
+            }
 
             // If a queue borrows only for work of lower priority, that work stops before this hold is taken.
             if (right == VictimKind.Borrower && task.HeldFrom is not null && LowerReadyAt(task) is { } lower)

@@ -77,10 +77,12 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
 
     /// <summary>Until the result is disposed, the quotas count only the reservations that bind one task.</summary>
     /// <param name="toPreempt">The task looks for victims, and so passes the first jobs of other queues.</param>
-    public Scope SeenBy(in Asker asker, TaskShape shape, DateTimeOffset now, bool toPreempt = false)
+    /// <param name="wasHeld">Its hold is being reviewed, so later reservations do not bind it.</param>
+    public Scope SeenBy(
+        in Asker asker, TaskShape shape, DateTimeOffset now, bool toPreempt = false, bool wasHeld = false)
     {
         var outer = _viewer;
-        View(new Viewer(asker, shape, now, toPreempt));
+        View(new Viewer(asker, shape, now, toPreempt) { WasHeld = wasHeld });
         return new Scope(this, outer);
     }
 
@@ -163,6 +165,9 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
             borrowable[kind] = Math.Max(0, planned.Unused(queue, kind) - owned);
         }
 
+        // A task that can borrow once the work ahead of it has started stops nothing for that quota.
+        WaitsForFirstJob |= _viewer!.Value.ToPreempt && books.Admission.Charges(shape, queue, asker.Members)
+            .Any(amounts => planned.HasUnused(queue, amounts));
         Lift(planned, queue, borrowable, 1);
     }
 
@@ -184,7 +189,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
     {
         var (first, asker) = (hold.First!, viewer.Asker);
         if (first.BindsOnlyFirm && !viewer.Shape.IsFirm) return false;
-        if (asker.Task == hold.Owner || holds.Of(asker.Task)?.Quota is not null) return false;
+        if (asker.Task == hold.Owner || viewer.WasHeld || holds.Of(asker.Task)?.Quota is not null) return false;
         var isOwnQueue = asker.Queue == first.By.Queue;
         if ((viewer.Now + asker.Bound)?.Ticks <= first.Start && !(isOwnQueue && first.StopsOwnBackfill)) return false;
         if (!isOwnQueue && (viewer.ToPreempt || first.Lends)) return false;
@@ -208,7 +213,10 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         && !books.Admission.Charges(viewer.Shape, queue, viewer.Asker.Members)
             .Any(amounts => _desk.Quotas.Planned.WouldBorrow(queue, amounts));
 
-    internal readonly record struct Viewer(Asker Asker, TaskShape Shape, DateTimeOffset Now, bool ToPreempt);
+    internal readonly record struct Viewer(Asker Asker, TaskShape Shape, DateTimeOffset Now, bool ToPreempt)
+    {
+        public bool WasHeld { get; init; }
+    }
 
     internal readonly struct Scope(QuotaView reservations, Viewer? outer) : IDisposable
     {

@@ -114,10 +114,11 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
             books.Flights.SetLeaving(victim, victim.IsPutOff || victim.Broken);
             if (victim.IsLeaving || books.Flights.Find(victim.Task) != victim) continue;
 
-            // A preemption without victims of its own may have counted on one that now stays.
+            // A bid, or a preemption without victims of its own, may have counted on one that now stays.
             foreach (var other in _holds.Calendar.HoldersOn(victim.EntryIn(books.Ledger)?.Number ?? -1).ToList())
             {
-                if (_holds.Of(other) is { Kind: HoldKind.Preemption, Victims.Count: 0 }) Remove(other);
+                if (_holds.Of(other) is not { Kind: HoldKind.Preemption } counting) continue;
+                if (counting.Victims.Count == 0 || counting.AwaitsAward) Remove(other);
             }
         }
 

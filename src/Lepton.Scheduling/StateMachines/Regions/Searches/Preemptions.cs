@@ -94,20 +94,31 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
             Replaces = predecessor?.Task.Job,
             Overtakes = asker.Overtakes,
         };
-        var wasPending = held?.StopAt is not null;
-        var (search, found) = Find(request, asker, preemptor, predecessor, continues, wasPending, budget, now);
+        var (search, found) = Find(request, asker, preemptor, predecessor, continues, held, budget, now);
         if (held?.StopAt <= now.At && !held.AwaitsAward && found is not { Cost.ReadyAt: 0 }
             && ReleaseLater(asker) is { Releases.Count: > 0 } later)
         {
             yield return later;
-            (search, found) = Find(request, asker, preemptor, predecessor, false, wasPending, budget, now);
+            (search, found) = Find(request, asker, preemptor, predecessor, false, held, budget, now);
+        }
+
+        // The holds of its job's later tasks can make a task a borrower, so it takes the place of the last one.
+        if (found is null && held is null && books.Holds.HoldsLater(asker.Task)
+            && LastEqual(request, asker) is { } last)
+        {
+            yield return Nomination.ToRelease([last.Owner]);
+            (search, found) = Find(request, asker, preemptor, predecessor, false, last, budget, now);
+            held = last;
         }
 
         var readyAt = found?.Cost.ReadyAt is > 0 and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : now.At;
 
         // The victims of another task's hold must not stop for that task while this one waits.
+        // A task that waited for victims keeps a hold, or new victims would start on the nodes that it has taken.
         var takesPending = found?.Tasks.Any(one => one.HeldFrom > now.At) == true;
-        var holdFrom = takesPending ? now.At : asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
+        var holdFrom = takesPending || held is { AwaitsAward: false, StopAt: not null }
+            ? now.At
+            : asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
         if (found is null || (readyAt > now.At && holdFrom > now.At))
         {
             var retryAt = found is not null ? (readyAt < holdFrom ? readyAt : holdFrom)
@@ -159,6 +170,10 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         where order < 0 || (order == 0 && asker.Task.Index < hold.Owner.Index)
         select hold.Owner);
 
+    private Hold? LastEqual(PreemptionRequest request, Asker asker) => books.Holds.Preemptible
+        .Where(one => one.Request == request && one.Owner.Job == asker.Task.Job && one.Owner.Index > asker.Task.Index)
+        .Where(one => one is { StopAt: not null, AwaitsAward: false }).MaxBy(one => one.Owner.Index);
+
     /// <summary>Stops the victims of a bid that has won. If they have changed, its review chooses again.</summary>
     private Nomination Confirm(Hold bid, in Asker asker, Moment now)
     {
@@ -181,16 +196,18 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
 
     private (VictimSearch? Search, Victims? Found) Find(
         PreemptionRequest request, Asker asker, Preemptor preemptor, RunningTask? predecessor, bool continues,
-        bool hadHold, SearchBudget budget, Moment now)
+        Hold? held, SearchBudget budget, Moment now)
     {
-        using var view = books.Holds.Quota.SeenBy(asker, request.Shape, now.At, toPreempt: true);
+        // Tasks may have been stopped for a hold that follows them, so a new reservation must not end it.
+        var follows = held is { StopAt: null, AwaitsAward: false, Victims.Count: 0 };
+        using var view = books.Holds.Quota.SeenBy(asker, request.Shape, now.At, toPreempt: true, wasHeld: follows);
         if (books.Holds.Quota.WaitsForFirstJob && predecessor is null) return default;
         var steps = Searches.Steps;
         var best = continues ? Searches.Cheapest(_open!.Value.Searches, asker) : default;
         if (best.Found is null)
         {
             _open = (request, State, Searches.Open(request.Shape, asker, preemptor, predecessor));
-            best = Searches.Cheapest(_open.Value.Searches, asker, hadHold);
+            best = Searches.Cheapest(_open.Value.Searches, asker, hadHold: held?.StopAt is not null);
         }
 
         best.Found ??= Searches.OnMixedModels(request.Shape, asker, preemptor);
