@@ -80,8 +80,8 @@ internal sealed record GiveShares([property: Id(0)] ImmutableArray<ShareTransfer
     /// <summary>The transfers from and to it that the other region has stored, and it has not.</summary>
     [Id(7)] public ImmutableArray<ShareTransfer> Stored { get; init; } = [];
 
-    /// <summary>The jobs that need no victims here, because their shares are on the way to another region.</summary>
-    [Id(8)] public ImmutableArray<JobId> ServedElsewhere { get; init; } = [];
+    /// <summary>The jobs that need no victims here, because their shares are on the way.</summary>
+    [Id(8)] public ImmutableArray<JobId> AwaitingShares { get; init; } = [];
 
     /// <summary>The shares of a lost region whose buddy jobs this region holds.</summary>
     [Id(5)] public ImmutableArray<ShareTransfer> Inherited { get; init; } = [];

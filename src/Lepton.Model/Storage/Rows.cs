@@ -427,8 +427,8 @@ public sealed record RegionRow : Row
     /// <summary>The shares of fleet quotas that it has given and received.</summary>
     [Id(822)] internal ImmutableArray<ShareTransfer> ShareTransfers { get; init; }
 
-    /// <summary>The totals of the fleet quotas that the fleet was last known to keep; unset up to 0.4.0.</summary>
-    [Id(1000)] internal ImmutableArray<ShareAmount> SettledShares { get; init; }
+    /// <summary>What the region withholds of each share. The keys name the last totals. Unset up to 0.4.0.</summary>
+    [Id(1000)] internal ImmutableArray<ShareAmount> WithheldShares { get; init; }
 
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;

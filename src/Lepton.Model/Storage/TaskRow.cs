@@ -75,7 +75,7 @@ public sealed record AttemptRecord(
     /// <summary>See <see cref="RunSpec.RestoreNote"/>. Only the first member of a gang stores it.</summary>
     [Id(484)] internal string? RestoreNote { get; init; }
 
-    /// <summary>What its node has charged, if that was reported only after the attempt had been given up.</summary>
+    /// <summary>What its node has charged, if it reported that only after the attempt was declared lost.</summary>
     [Id(1040)] internal DateTimeOffset? RanUntil { get; init; }
 
     internal CheckpointRead Read => (Timing?.Read ?? default).Then(End?.Read);

@@ -96,6 +96,27 @@ public sealed class SharePlanTests
     }
 
     [Fact]
+    public void Quota_that_passes_to_another_queue_starts_nothing_beyond_the_limit()
+    {
+        // The limit stays 4, but its first shares change from 2, 1, 1 to 2, 2, 0.
+        var fleet = Fleet([4, 4, 4], Lab(3, 1)).Submit(0, 0, Gpus(2, 0), 999).Submit(0, 1, Gpus(1, 1), 999)
+            .Submit(0, 2, Gpus(1, 2), 999).Submit(9, 1, Gpus(1, 1), 999).Until(20);
+        Apply(fleet, Lab(2, 2));
+
+        Assert.Equal([1, 1, 1, 0], Enumerable.Range(0, 4).Select(fleet.Until(60).Running));
+    }
+
+    [Fact]
+    public void Higher_priority_preempts_while_a_lowered_quota_is_exceeded()
+    {
+        var fleet = Fleet([8, 2], Lab(5)).Submit(0, 0, Gpus(4), 999, priority: 0, queue: "a")
+            .Submit(90, 0, Gpus(1), 999, priority: 90, queue: "a").Until(20);
+        Apply(fleet, Lab(2));
+
+        Assert.InRange(fleet.Until(120).FirstStart(1), 90, 105);
+    }
+
+    [Fact]
     public void The_shares_add_up_after_the_quota_has_changed_back()
     {
         var fleet = Fleet([8, 8], Lab(6)).Submit(0, 0, Gpus(6, 0), 30, queue: "a")

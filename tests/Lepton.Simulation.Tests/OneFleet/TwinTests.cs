@@ -16,6 +16,10 @@ public sealed class TwinTests
     [InlineData(15)]
     [InlineData(58)]
     [InlineData(66)]
+    [InlineData(3001)]      // A region waited for its own victim, although another one's could stop sooner.
+    [InlineData(3085)]      // A hold made running work of its own queue a borrower.
+    [InlineData(3115)]      // Owners filled a region's share of the limit, so a gang never reserved.
+    [InlineData(3316)]      // Later tasks kept the share from one that cannot be preempted.
     public void A_fleet_and_its_twin_are_clean(int seed)
     {
         var world = new TwinWorld(seed);

@@ -61,6 +61,25 @@ internal sealed class ShareLayout
 
     public FleetQuotaKey KeyOf(TeamBudget budget) => KeyOf(budget.Team.Value, "usd", ShareRole.Budget);
 
+    /// <summary>By how much the parts of a limit were lowered, also where other parts were raised.</summary>
+    /// <param name="before">The earlier shares, whose own keys name their totals.</param>
+    public long DecreaseOf(ShareStatus limit, Dictionary<FleetQuotaKey, ShareAmount> before)
+    {
+        var (node, earlier) = (Tree.Find(limit.Quota.Queue), before[limit.Quota].Quota.Total);
+        if (limit.Total == 0 && earlier == 0) return 0;
+        var changes = _shares.Select(share => (share.Quota, share.Total))
+            .Concat(before.Select(one => (Quota: one.Key, Total: -one.Value.Quota.Total)))
+            .Where(one => one.Quota.Role == ShareRole.Nominal && one.Quota.Kind == limit.Quota.Kind)
+            .GroupBy(one => one.Quota.Queue, one => one.Total).Where(same => IsBelow(Tree.Find(same.Key)))
+            .Select(same => same.Sum()).ToList();
+        var raised = changes.Sum(change => Math.Max(0, change));
+        return Math.Max(raised - changes.Sum(), raised - (limit.Total - earlier));
+
+        // A queue that was removed may have been anywhere.
+        bool IsBelow(int queue) =>
+            queue < 0 || queue == node || (queue > QueueTree.Root && IsBelow(Tree.ParentOf(queue)));
+    }
+
     private void AddQuotas(ILookup<int, string> kindsOf, Func<QueueSettings, QuotaSettings, long> firstOf)
     {
         QueueDesk[] desks =

@@ -273,6 +273,7 @@ internal sealed class MirrorMachine : IStateMachine
         Webhooks = _book.Settings.Webhooks,
         StandsInSince = _book.HeldSince,
         StandsInAt = _book.Self,
+        HasNoClaims = _book.Settings.HasNoClaims,
     };
 
     private void KeepTerms(Effects effects)

@@ -26,7 +26,7 @@ internal static class SecondEnds
             Ran = first.StartedAt is { } from && IsOfLostAgent(ended.End) ? (from, first.ChargedUntil) : null,
         };
 
-    /// <summary>Gives an attempt that was given up the times that its node has charged. Null if it has them.</summary>
+    /// <summary>Gives an attempt that was declared lost the times that its node charged. Null if it has them.</summary>
     public static AttemptRecord? WithCharges(AttemptRecord run, AttemptEnded ended) =>
         run.End is { Cause: AttemptEndCause.LeaseExpired } first && ended.End is { StartedAt: { } from } real
         && (first.StartedAt is null || real.Cause == AttemptEndCause.Completed)

@@ -75,7 +75,7 @@ public sealed partial class TaskMachine
         }
     }
 
-    /// <summary>The late end of an attempt that was given up changes no outcome, but it corrects the cost.</summary>
+    /// <summary>The late end of an attempt that was declared lost changes no outcome, but corrects the cost.</summary>
     private void CorrectCharges(AttemptEnded ended, Effects effects)
     {
         if (_row!.Attempts.FirstOrDefault(one => one.Number == ended.Attempt.Number) is not { } run) return;

@@ -33,9 +33,9 @@ internal sealed class ShareOrders
         Stored = _world.Unheard[region],
         Ceilings = [.. _ceilings[region]],
         Stops = [.. from one in _plan.Stops where one.Region == region && mayStop(one.Stop.For.Job) select one.Stop],
-        ServedElsewhere =
+        AwaitingShares =
         [
-            .. _plan.Awaited.Except(_plan.Starts.Where(one => one.At.Region == region)
+            .. _plan.Awaited.Except(_plan.Starts.Where(one => one.At.Region == region && !one.HasFreeNodes)
                 .Select(one => one.Waiter.Request.First.Job)),
         ],
         Settled =
@@ -115,8 +115,7 @@ internal sealed class ShareOrders
             var (node, kind) = (_world.Tree.Find(pool.Key.Queue), _world.Desk.Kinds.NumberOf(pool.Key.Kind));
             for (var region = 0; region < pool.Targets.Length; region++)
             {
-                // Nothing starts on a changed limit while some region exceeds it.
-                if (pool.Shares[region] is { IsUnsettled: true } && pool.Shares.Any(one => one?.IsExceeded == true))
+                if (pool.Shares[region] is { IsUnsettled: true } && pool.IsExceeded)
                 {
                     yield return (region, pool.Key with { Role = ShareRole.Ceiling }, 0);
                 }

@@ -7,6 +7,9 @@ namespace Lepton.Scheduling.StateMachines.Coordinators.Shares;
 /// <summary>One waiting task or gang that the plan lets start in a region, or reserves quota for.</summary>
 internal sealed record PlannedStart(Waiter Waiter, Opening At)
 {
+    /// <summary>It needs no victims on its nodes, so its region can leave those for its quota to the plan.</summary>
+    public bool HasFreeNodes { get; init; }
+
     public void Charge(PlannedUse use, int times) =>
         use.Charge(At.Region, Waiter.Queue, At.Amounts, Waiter.Request.IsFirm, times);
 }
@@ -106,7 +109,7 @@ internal sealed class SharePlan
         {
             if (!Try(waiter, at, stage)) continue;
             if (IsFree(stage) && at.Free != int.MaxValue) at.Free--;
-            Start(new(waiter, at));
+            Start(new(waiter, at) { HasFreeNodes = IsFree(stage) });
             return true;
         }
 
@@ -175,7 +178,9 @@ internal sealed class SharePlan
         }
 
         // The victims on the task's own nodes stop at the same time, so that it waits for only one grace period.
-        if (victims.Exists(one => one.Holder.Region != at.Region)
+        // On an exceeded limit no region preempts by itself, because nothing may start there.
+        var isExceeded = Use.PoolsOf(waiter.Queue, at.Amounts, waiter.Request.IsFirm).Any(one => one.Pool.IsExceeded);
+        if (victims.Exists(one => isExceeded || one.Holder.Region != at.Region)
             && !victims.Exists(one => one.Holder.Use.State == ShareUseState.Protected))
         {
             var request = waiter.Request;

@@ -24,6 +24,10 @@ internal sealed class SharePool
 
     public long Sum { get; }
 
+    /// <summary>The total has changed, and some region uses more than its share. Nothing starts on it then.</summary>
+    public bool IsExceeded =>
+        Shares.Any(one => one?.IsUnsettled == true) && Shares.Any(one => one?.IsExceeded == true);
+
     /// <summary>What no region is to get so far.</summary>
     public long Left { get; private set; }
 

@@ -82,11 +82,12 @@ internal sealed class ShareReservations(
         select (region, queue, lack.Kind, lack.Key.IsFirm, queue != first);
 
     /// <summary>Whether a region has enough shares to reserve for a job, or could start it on any.</summary>
+    /// <remarks>A task that cannot be preempted needs further shares, which later tasks do not free.</remarks>
     private bool KeepsOrderItself(Waiter waiter, int region, int kind, long shares) =>
         waiter.Openings.Exists(at => at.Region == region && at.Amounts[kind] is > 0 and var amount
             && ((at.Reserves && amount <= shares)
-                || (at.Free > 0 && world.Holders.All(one => one.Region != region || one.Amounts[kind] == 0
-                    || one.Amounts[kind] >= amount))));
+                || (at.Free > 0 && !waiter.Request.IsFirm && world.Holders.All(one => one.Region != region
+                    || one.Amounts[kind] == 0 || one.Amounts[kind] >= amount))));
 
     /// <summary>A region's share of a guarantee, or of a limit together with what is kept below it.</summary>
     private long SharesOf(int queue, int region, (int Node, int Kind, FleetQuotaKey Key) of) =>

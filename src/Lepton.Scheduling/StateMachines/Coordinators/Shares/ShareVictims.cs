@@ -48,6 +48,7 @@ internal sealed class ShareVictims(ShareWorld world, PlannedUse use)
                          where holder.Staying > 0 && state <= last && MayPreempt(preemptor, holder)
                          orderby state == ShareUseState.Protected, state > ShareUseState.Held,
                              holder.Queue == waiter.Queue, holder.Use.Priority,
+                             state == ShareUseState.Protected ? holder.Use.LastStart : default,
                              holder.Region != at.Region, holder.Amounts.Sum()
                          select holder;
 

@@ -8,7 +8,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 /// <remarks>
 /// A share is the first share, less what was given, plus what was received. A giver stores a transfer before it
 /// reports it, so the shares never add up to more than the total. A lower total is taken from the first shares, which
-/// some regions may have given away. So each region withholds the whole decrease until the change is settled.
+/// some regions may have given away. So each region withholds the whole decrease until the change is settled. That also
+/// holds for a decrease that another queue's increase hides, because the two may change different regions' shares.
 /// </remarks>
 internal sealed class FleetShares(RegionBooks books)
 {
@@ -17,7 +18,7 @@ internal sealed class FleetShares(RegionBooks books)
 
     private readonly ulong _regions = SeedStream.For(0, string.Join(' ', books.Settings.Fleet.Order())).NextUInt64();
     private Dictionary<FleetQuotaKey, long> _gained = [];
-    private Dictionary<FleetQuotaKey, long> _settled = [];
+    private Dictionary<FleetQuotaKey, long> _withheld = [];
     private RegionSettings? _settings;
 
     /// <summary>Null if no share moves.</summary>
@@ -55,15 +56,23 @@ internal sealed class FleetShares(RegionBooks books)
         if (Layout?.Shares.Count == 0) Layout = null;
 
         // A higher total needs no agreement. A share whose transfers of 0.4.0 have lapsed counts as new.
-        var before = row.SettledShares.IsDefault ? null : row.SettledShares.ToDictionary(one => one.Quota);
-        _settled = (Layout?.Shares ?? []).Where(share => share.Quota.Role is ShareRole.Kept or ShareRole.Limit)
+        var before = row.WithheldShares.IsDefault ? null : row.WithheldShares.ToDictionary(WithoutTotal);
+        var shares = Layout?.Shares ?? [];
+        _withheld = shares.Where(share => share.Quota.Role is ShareRole.Kept or ShareRole.Limit)
             .Where(share => stale.IsEmpty && before?.ContainsKey(share.Quota) != false)
-            .ToDictionary(share => share.Quota, share => Math.Max(share.Total, before?[share.Quota].Amount ?? 0));
+            .ToDictionary(share => share.Quota, share => before is null ? 0
+                : before[share.Quota].Amount + (isNew ? Layout!.DecreaseOf(share, before) : 0));
         if (!isNew) return;
         books.Tenure.Row = row with
         {
             ShareTransfers = [.. Transfers.Except(stale).Where(one => one.Quota.Regions == _regions)],
-            SettledShares = [.. _settled.Select(one => new ShareAmount(one.Key, one.Value))],
+            WithheldShares =
+            [
+                .. from share in shares
+                   let key = share.Quota
+                   where key.Role == ShareRole.Nominal || _withheld.ContainsKey(key)
+                   select new ShareAmount(key with { Total = share.Total }, _withheld.GetValueOrDefault(key)),
+            ],
         };
     }
 
@@ -134,7 +143,7 @@ internal sealed class FleetShares(RegionBooks books)
     /// <summary>When the shares for waiting work will be here at the latest; null if its queue needs none.</summary>
     public DateTimeOffset? ArriveBy(in Asker asker, DateTimeOffset now) =>
         Order is null || Layout?.Tops.Contains(books.Desk.Tree.TopOf(asker.Queue)) != true ? null
-        : Order.ServedElsewhere.Contains(asker.Task.Job) ? now + books.Settings.RegionBeatEvery
+        : Order.AwaitingShares.Contains(asker.Task.Job) ? now + books.Settings.RegionBeatEvery
         : asker.Since + (books.Settings.RegionBeatEvery * BeatsToArrive);
 
     /// <summary>By how much a transfer exceeds the known one; 0 if it is not one of this region.</summary>
@@ -154,8 +163,14 @@ internal sealed class FleetShares(RegionBooks books)
 
     public void Settle(IEnumerable<ShareAmount> totals) => books.Tenure.Row = books.Tenure.Row with
     {
-        SettledShares = [.. totals.Concat(books.Tenure.Row.SettledShares.OrEmpty()).DistinctBy(one => one.Quota)],
+        WithheldShares =
+        [
+            .. totals.Select(one => new ShareAmount(one.Quota with { Total = one.Amount }, 0))
+                .Concat(books.Tenure.Row.WithheldShares.OrEmpty()).DistinctBy(WithoutTotal),
+        ],
     };
+
+    private static FleetQuotaKey WithoutTotal(ShareAmount withheld) => withheld.Quota with { Total = 0 };
 
     private static bool IsSame(ShareTransfer a, ShareTransfer b) => (a.From, a.To, a.Quota) == (b.From, b.To, b.Quota);
 
@@ -163,13 +178,12 @@ internal sealed class FleetShares(RegionBooks books)
 
     /// <summary>By how much a total was lowered since it was settled; all of a new one.</summary>
     private long Withheld(ShareStatus share) => share.Quota.Role is not (ShareRole.Kept or ShareRole.Limit) ? 0
-        : _settled.TryGetValue(share.Quota, out var before) ? before - share.Total
-        : share.Total;
+        : _withheld.GetValueOrDefault(share.Quota, share.Total);
 
     /// <summary>The transfers of a new limit may be those of an earlier, higher one.</summary>
     private long Usable(ShareStatus share) => Math.Max(
         share.Floor,
-        _settled.ContainsKey(share.Quota) ? share.Amount - Withheld(share) : Math.Min(share.Amount, share.First));
+        _withheld.ContainsKey(share.Quota) ? share.Amount - Withheld(share) : Math.Min(share.Amount, share.First));
 
     private FleetQuotaKey UndividedKeyOf(QueueSettings queue, QuotaSettings quota) =>
         new(queue.Name, quota.Kind, quota.Fleet ?? 0, _regions);

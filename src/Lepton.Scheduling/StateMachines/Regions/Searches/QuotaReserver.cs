@@ -145,17 +145,26 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
             quotas.HasUnused(queue, amounts) || (waitsForOwnQueue && !_desk.Quotas.WouldBorrow(queue, amounts));
         withBorrowers &= !waitsForOwnQueue;
         using var trial = new Trial(books);
+        var owners = new List<(Flight Flight, long End)>();
         foreach (var (flight, end) in _byEnd[_desk.Tree.TopOf(queue)])
         {
             if (HasQuota()) break;
             var comesBack = flight.Queue == queue || (withBorrowers && Enumerable.Range(0, flight.Amounts!.Length)
                 .Any(kind => flight.Amounts[kind] > 0 && _desk.Quotas.BorrowsAcross(flight.Queue, queue, kind)));
-            if (!comesBack) continue;
-            trial.Charge(flight.Queue, Amounts.Times(flight.Amounts!, -1), flight.Shape);
-            start = end;
+            if (comesBack) End(flight, end);
+            else owners.Add((flight, end));
         }
 
+        // A region's share of a fleet's limit can be less than its guarantees. Then owners are in the way too.
+        var waitsForOwners = withBorrowers && books.FleetShares.Layout is not null && Reclaims(queue, amounts);
+        foreach (var (flight, end) in owners.TakeWhile(_ => waitsForOwners && !HasQuota())) End(flight, end);
         return HasQuota() ? start : null;
+
+        void End(Flight flight, long end)
+        {
+            trial.Charge(flight.Queue, Amounts.Times(flight.Amounts!, -1), flight.Shape);
+            start = Math.Max(start, end);
+        }
     }
 
     /// <param name="NeedsOnlyOwnQueue">The job gets its quota once tasks of its own queue have ended.</param>
