@@ -63,6 +63,9 @@ internal sealed class ReferenceSearch(SharingWorld world, DateTimeOffset at = de
     /// <summary>Whether a unit fits its queue's quota and the nodes while nothing else runs.</summary>
     public bool FitsAlone(WorkUnit unit) => unit.Gpus <= NominalOf(unit.Queue) && Packs(unit, _nodes, []);
 
+    /// <summary>Whether the nodes have capacity for a unit beside some work.</summary>
+    public bool FitsBeside(WorkUnit unit, List<UnitRun> runs) => Packs(unit, _nodes, runs);
+
     /// <summary>Whether a unit would be within its queue's quota, and fit, once some borrowers have left.</summary>
     /// <param name="usesEmptyNodes">False: it may use only nodes on which it could preempt something.</param>
     public bool FitsByQuota(WorkUnit unit, List<UnitRun> running, bool usesEmptyNodes) =>

@@ -83,6 +83,9 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
                 yield break;
             }
 
+            // A lower quota may need further victims, which have started rightly and are protected.
+            if (LowersQuota(at)) since.Clear();
+
             // What is stopping belongs to the unit for which it stops, which the reference does not know.
             var (running, waiting) = (RunningAt(at), history.WaitingAt(at));
             var firsts = waiting.DistinctBy(unit => unit.Queue).Where(unit => IsSurelyFirst(unit, waiting));
@@ -106,6 +109,10 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             since = next;
         }
     }
+
+    private bool LowersQuota(DateTimeOffset at) => _references.Zip(_references.Skip(1)).Any(pair =>
+        pair.Second.From == at && history.Units.SelectMany(unit => pair.First.Search.PathOf(unit.Queue))
+            .Any(level => pair.Second.Search.NominalOf(level) < pair.First.Search.NominalOf(level)));
 
     /// <summary>
     /// Whether a unit is within the quota of its queue or a lower cohort, or was overtaken within it.
@@ -200,8 +207,10 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
                 && stopped.Exists(other => other.Unit.Queue != victim.Unit.Queue);
 
             // Equal tasks may swap the places that were freed for them, so an excused victim counts as staying.
-            var staying = running.Where(
-                run => !(run.StoppedAt <= at) || (run.StoppedAt == at && FoundCapacityElsewhere(run, at)));
+            // A region learns of a stop in another one only after the fleet's delay.
+            var staying = running.Where(run => !(run.StoppedAt <= at)
+                || (run.StoppedAt == at ? FoundCapacityElsewhere(run, at)
+                    : run.Region != victim.Region && run.StoppedAt > at - delay));
             if (entitles || !_reference.Coexist([victim, .. staying, .. started])) continue;
 
             yield return (Rules.NoNeedlessVictim, at, $"{victim.Unit.Id} is preempted, and nothing needs its GPUs.");
@@ -233,16 +242,19 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             && TakesByRight(run, victim, preemptor));
     }
 
-    /// <summary>
-    /// Whether a start takes a node of the victims that stop together, by a higher priority or within its quota.
-    /// </summary>
+    /// <summary>Whether a start takes the place of a preemptor, by a higher priority or within its quota.</summary>
+    /// <remarks>That is a node of the victims that stop together, or another one that a gang needs too.</remarks>
     private bool TakesByRight(UnitRun start, UnitRun victim, WorkUnit preemptor) =>
-        _runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt))
-            .Any(run => start.Nodes.Intersect(run.Nodes).Any())
+        (_runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt))
+            .Any(run => start.Nodes.Intersect(run.Nodes).Any()) || Displaces(start, preemptor))
         && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
             : RunningAt(start.From).FindAll(run => run == start || run.From < start.From) is var running
                 && !_reference.Borrows(start.Unit.Queue, preemptor.Queue, running));
+
+    private bool Displaces(UnitRun start, WorkUnit unit) =>
+        RunningAt(start.From).FindAll(run => run.From < start.From && !(run.StoppedAt <= start.From)) is var staying
+        && _reference.FitsBeside(unit, staying) && !_reference.FitsBeside(unit, [.. staying, start]);
 
     /// <summary>The victims of one start are stopped in one region, unless it needs their fleet quota.</summary>
     private IEnumerable<(string, DateTimeOffset, string)> VictimsElsewhere() => (

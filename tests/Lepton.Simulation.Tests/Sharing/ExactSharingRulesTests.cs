@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Sharing;
@@ -102,6 +103,32 @@ public sealed class ExactSharingRulesTests
         Rules.VictimsInOneRegion, Victim(Node(0)), Victim(s_far), Run(Unit("other", queue), Node(node), 110)));
 
     [Theory]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    public void An_owner_on_another_node_excuses_the_victims_only_of_a_gang_that_needs_it(int gpus, bool isBroken)
+    {
+        var gang = new WorkUnit(new(new(s_east, "gang"), 0), "a", 50, At(100), new UnitRole(2, gpus));
+
+        Assert.Equal(isBroken, Breaks(
+            Rules.VictimsInOneRegion, Victim(Node(0)) with { StoppedFor = gang.Id },
+            Victim(s_far) with { StoppedFor = gang.Id }, Run(gang, s_far, 110),
+            Run(Unit("other", "owner"), Node(1), 105)));
+    }
+
+    [Theory]
+    [InlineData(91, false)]
+    [InlineData(90, true)]
+    public void A_fleet_counts_on_a_stop_in_another_region_only_after_its_delay(int stoppedAt, bool isBroken)
+    {
+        var earlier = Run(Unit("earlier", "a"), s_far, 0, 110) with { StoppedAt = At(stoppedAt), Restarts = true };
+        var others = Enumerable.Range(0, 2).Select(n => Run(Unit($"other{n}", "owner"), Node(1), 0));
+
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, TwinSimulation.Delay,
+            [Victim(Node(0)), Run(_preemptor, Node(0), 110), earlier, .. others]));
+    }
+
+    [Theory]
     [InlineData("owner", false)]
     [InlineData("borrower", true)]
     public void The_victims_own_restart_excuses_them_only_within_its_quota(string queue, bool isBroken)
@@ -110,6 +137,21 @@ public sealed class ExactSharingRulesTests
 
         Assert.Equal(isBroken, Breaks(Rules.VictimsInOneRegion, victim, Victim(s_far), Run(victim.Unit, Node(0), 110)));
     }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public void Only_a_lower_quota_restarts_the_bound(int quota, bool isBroken)
+    {
+        var borrowers = Enumerable.Range(0, 4).Select(n => Run(Unit($"b{n}", "borrower"), Node(n / 2), 0, 230));
+        WorldChange change = new(At(150)) { Queues = Queues(quota) };
+
+        Assert.Equal(isBroken, Breaks(
+            Rules.QuotaIsGuaranteed, TimeSpan.Zero, [.. borrowers, Run(_preemptor, Node(0), 230)], change));
+    }
+
+    private static ImmutableArray<QueueSettings> Queues(int owner = 2) =>
+        [new() { Name = "all" }, Queue("a", 2), Queue("owner", owner), Queue("borrower", 0)];
 
     private static NodeId Node(int number) => new(s_east, $"n{number}");
 
@@ -124,17 +166,23 @@ public sealed class ExactSharingRulesTests
     private UnitRun Victim(NodeId node) =>
         Run(Unit("victim", "a"), node, 0, 110) with { StoppedAt = At(100), StoppedFor = _preemptor.Id };
 
-    private bool Breaks(string rule, params UnitRun[] runs)
+    private bool Breaks(string rule, params UnitRun[] runs) => Breaks(rule, TimeSpan.Zero, runs);
+
+    private bool Breaks(string rule, TimeSpan fleetDelay, UnitRun[] runs, params WorldChange[] changes)
     {
         var settings = new RegionSettings
         {
             Region = s_east,
             Fleet = [s_east],
-            Queues = [new() { Name = "all" }, Queue("a", 2), Queue("owner", 2), Queue("borrower", 0)],
+            Queues = Queues(),
         };
         var nodes = Enumerable.Range(0, 2).Select(n => (Node(n), SharingWorld.Node($"n{n}", 2)));
-        var history = new SharingHistory(runs.Select(run => run.Unit).Append(_preemptor).Distinct(), runs);
-        return new SharingCheckers(new(new(settings, [.. nodes], []), false), history).Violations()
-            .Any(violation => violation.Rule == rule);
+        if (fleetDelay > TimeSpan.Zero) nodes = nodes.Append((s_far, SharingWorld.Node("far", 2)));
+        var history = new SharingHistory(runs.Select(run => run.Unit).Append(_preemptor).Distinct(), runs)
+        {
+            Events = changes.Select(change => change.At),
+        };
+        var world = new SharingWorld(new(settings, [.. nodes], []), false) { Changes = [.. changes] };
+        return new SharingCheckers(world, history, fleetDelay).Violations().Any(violation => violation.Rule == rule);
     }
 }
