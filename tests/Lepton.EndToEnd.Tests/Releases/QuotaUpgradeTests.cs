@@ -31,8 +31,9 @@ public sealed class QuotaUpgradeTests : IAsyncDisposable
 
         await _fleet.Upgrade(West);
         await _fleet.Upgrade(Witness);
-        await End(east, "east");
+        await File.WriteAllTextAsync(_fleet.Folder.PathOf("end-east"), "", TestContext.Current.CancellationToken);
         await End(await Runs(west, 4), "west");
+        await End(east, "east");
 
         var (path, running) = (_fleet.Folder.PathOf("ledger"), 0);
         var ledger = await File.ReadAllLinesAsync(path, TestContext.Current.CancellationToken);
@@ -44,7 +45,7 @@ public sealed class QuotaUpgradeTests : IAsyncDisposable
     {
         var spec = $$"""
             apiVersion: lepton.dev/v1
-            kind: Task
+            kind: TaskArray
             name: {{name}}
             array: {{tasks}}
             resources: {cpus: 1, memory: 64MiB}
