@@ -233,24 +233,28 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         region == victim.Region ? at > victim.StoppedAt : at >= victim.StoppedAt;
 
     /// <summary>Whether work that was submitted during the grace took its node in place of its preemptor.</summary>
+    /// <remarks>The preemptor waits for the last of the victims that stop together.</remarks>
     private bool LostToNewcomer(UnitRun victim, DateTimeOffset at)
     {
         if (Array.Find(history.Units, one => one.Id == victim.StoppedFor) is not { } preemptor) return false;
-        var next = Array.FindAll(_runs, run => run.From > at && run.From <= victim.To + Margin);
+        var freeAt = StoppedWith(victim).Max(run => run.To);
+        var next = Array.FindAll(_runs, run => run.From > at && run.From <= freeAt + Margin);
         return !Array.Exists(next, run => run.Unit == preemptor) && Array.Exists(next, run =>
-            IsAfterStop(victim, run.Unit.Id.Owner, run.Unit.ReadyAt) && run.Unit.ReadyAt <= victim.To
+            IsAfterStop(victim, run.Unit.Id.Owner, run.Unit.ReadyAt) && run.Unit.ReadyAt <= freeAt
             && TakesByRight(run, victim, preemptor));
     }
 
     /// <summary>Whether a start takes the place of a preemptor, by a higher priority or within its quota.</summary>
     /// <remarks>That is a node of the victims that stop together, or another one that a gang needs too.</remarks>
     private bool TakesByRight(UnitRun start, UnitRun victim, WorkUnit preemptor) =>
-        (_runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt))
-            .Any(run => start.Nodes.Intersect(run.Nodes).Any()) || Displaces(start, preemptor))
+        (StoppedWith(victim).Any(run => start.Nodes.Intersect(run.Nodes).Any()) || Displaces(start, preemptor))
         && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
             : RunningAt(start.From).FindAll(run => run == start || run.From < start.From) is var running
                 && !_reference.Borrows(start.Unit.Queue, preemptor.Queue, running));
+
+    private IEnumerable<UnitRun> StoppedWith(UnitRun victim) =>
+        _runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt));
 
     private bool Displaces(UnitRun start, WorkUnit unit) =>
         RunningAt(start.From).FindAll(run => run.From < start.From && !(run.StoppedAt <= start.From)) is var staying

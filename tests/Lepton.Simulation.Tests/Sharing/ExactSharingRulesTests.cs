@@ -89,6 +89,14 @@ public sealed class ExactSharingRulesTests
         Rules.NoNeedlessVictim, Victim(Node(0)), Victim(Node(1)), Run(Unit("new", "owner", 0, 105), Node(1), 110)));
 
     [Theory]
+    [InlineData(120, false)]
+    [InlineData(121, true)]
+    public void A_newcomer_excuses_a_victim_until_the_last_victim_has_ended(int submitted, bool isBroken) =>
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Victim(Node(1)) with { To = At(120) },
+            Run(Unit("new", "owner", 0, submitted), Node(1), 121)));
+
+    [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
     public void Only_a_restart_may_stop_work_for_nobody(bool restarts, bool isBroken) => Assert.Equal(
