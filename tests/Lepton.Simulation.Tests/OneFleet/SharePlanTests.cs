@@ -107,6 +107,26 @@ public sealed class SharePlanTests
     }
 
     [Fact]
+    public void Queues_that_swap_their_cohorts_start_nothing_beyond_the_limit()
+    {
+        // The limit of the lab stays 4, but its first shares change from 2, 1, 1 to 2, 2, 0.
+        var fleet = Fleet([4, 4, 4], Queues("lab", "other")).Submit(0, 0, Gpus(2, 0), 999).Submit(0, 1, Gpus(1, 1), 999)
+            .Submit(0, 2, Gpus(1, 2), 999).Submit(9, 1, Gpus(1, 1), 999).Until(20);
+        Apply(fleet, Queues("other", "lab"));
+
+        Assert.Equal([1, 1, 1, 0], Enumerable.Range(0, 4).Select(fleet.Until(60).Running));
+
+        static ImmutableArray<QueueSettings> Queues(string first, string second) =>
+        [
+            new() { Name = "lab" },
+            new() { Name = "other" },
+            new() { Name = "default", Parent = "lab" },
+            .. new[] { ("a", first, 3), ("b", first, 1), ("c", second, 2), ("d", second, 2) }.Select(one =>
+                new QueueSettings { Name = one.Item1, Parent = one.Item2, Quotas = [new("gpu", one.Item3 * 1000)] }),
+        ];
+    }
+
+    [Fact]
     public void Higher_priority_preempts_while_a_lowered_quota_is_exceeded()
     {
         var fleet = Fleet([8, 2], Lab(5)).Submit(0, 0, Gpus(4), 999, priority: 0, queue: "a")

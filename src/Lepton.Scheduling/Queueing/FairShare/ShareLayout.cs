@@ -61,21 +61,38 @@ internal sealed class ShareLayout
 
     public FleetQuotaKey KeyOf(TeamBudget budget) => KeyOf(budget.Team.Value, "usd", ShareRole.Budget);
 
+    /// <summary>A hash of the cohorts and lend limits by which a queue's guarantee adds to other limits.</summary>
+    public long TermsOf(FleetQuotaKey guarantee)
+    {
+        var terms = new List<string>();
+        for (var at = Tree.Find(guarantee.Queue); at > QueueTree.Root; at = Tree.ParentOf(at))
+        {
+            var lent = Tree.SettingsOf(at).Quotas.OrEmpty().Select(quota => quota.LendLimit).OfType<long>();
+            terms.Add($"{Tree.NameOf(at)} {string.Join(' ', lent)}");
+        }
+
+        return (long)SeedStream.For(0, string.Join('/', terms)).NextUInt64();
+    }
+
     /// <summary>By how much the parts of a limit were lowered, also where other parts were raised.</summary>
-    /// <param name="before">The earlier shares, whose own keys name their totals.</param>
+    /// <param name="before">
+    /// The earlier shares, whose own keys name their totals. The amount of a guarantee is its <see cref="TermsOf"/>.
+    /// </param>
     public long DecreaseOf(ShareStatus limit, Dictionary<FleetQuotaKey, ShareAmount> before)
     {
         var (node, earlier) = (Tree.Find(limit.Quota.Queue), before[limit.Quota].Quota.Total);
         if (limit.Total == 0 && earlier == 0) return 0;
-        var changes = _shares.Select(share => (share.Quota, share.Total))
-            .Concat(before.Select(one => (Quota: one.Key, Total: -one.Value.Quota.Total)))
-            .Where(one => one.Quota.Role == ShareRole.Nominal && one.Quota.Kind == limit.Quota.Kind)
-            .GroupBy(one => one.Quota.Queue, one => one.Total).Where(same => IsBelow(Tree.Find(same.Key)))
+        var changes = _shares.Where(one => IsPart(one.Quota)).Select(one => (Tree.Find(one.Quota.Queue), one.Total))
+            .Concat(before.Where(one => IsPart(one.Key)).Select(one =>
+                (one.Value.Amount == TermsOf(one.Key) ? Tree.Find(one.Key.Queue) : -1, -one.Value.Quota.Total)))
+            .GroupBy(one => one.Item1, one => one.Item2).Where(same => IsBelow(same.Key))
             .Select(same => same.Sum()).ToList();
         var raised = changes.Sum(change => Math.Max(0, change));
         return Math.Max(raised - changes.Sum(), raised - (limit.Total - earlier));
 
-        // A queue that was removed may have been anywhere.
+        bool IsPart(FleetQuotaKey key) => key.Role == ShareRole.Nominal && key.Kind == limit.Quota.Kind;
+
+        // A queue that was removed, or has other terms now, may have been anywhere.
         bool IsBelow(int queue) =>
             queue < 0 || queue == node || (queue > QueueTree.Root && IsBelow(Tree.ParentOf(queue)));
     }

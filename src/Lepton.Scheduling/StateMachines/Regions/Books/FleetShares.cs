@@ -71,7 +71,8 @@ internal sealed class FleetShares(RegionBooks books)
                 .. from share in shares
                    let key = share.Quota
                    where key.Role == ShareRole.Nominal || _withheld.ContainsKey(key)
-                   select new ShareAmount(key with { Total = share.Total }, _withheld.GetValueOrDefault(key)),
+                   let amount = key.Role == ShareRole.Nominal ? Layout!.TermsOf(key) : _withheld[key]
+                   select new ShareAmount(key with { Total = share.Total }, amount),
             ],
         };
     }
