@@ -42,6 +42,14 @@ internal sealed class ReferenceSearch(SharingWorld world, DateTimeOffset at = de
     public bool Borrows(string queue, string lender, List<UnitRun> runs) =>
         PathOf(queue).All(level => PathOf(lender).Contains(level) || HeldBy(level, runs) > NominalOf(level));
 
+    /// <summary>Whether a queue may preempt for its fair share, as it borrows less by weight than another.</summary>
+    /// <param name="asked">What the other queue is about to get beside its runs.</param>
+    public bool BorrowsLess(string queue, string other, int asked, List<UnitRun> runs) =>
+        PathOf(queue).Except(PathOf(other)).Last() is var own && PathOf(other).Except(PathOf(queue)).Last() is var side
+        && _queues[own].Parent is { } cohort && _queues[cohort].FairSharePreemption
+        && (HeldBy(own, runs) - NominalOf(own)) * _queues[side].Weight
+            < (HeldBy(side, runs) + asked - NominalOf(side)) * _queues[own].Weight;
+
     /// <summary>Whether all these could run at once, where they did.</summary>
     public bool Coexist(List<UnitRun> runs) => KeepQuotas(runs) && _nodes.All(node => Free(node, runs) >= 0);
 

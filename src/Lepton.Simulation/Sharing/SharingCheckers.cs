@@ -244,14 +244,20 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             && TakesByRight(run, victim, preemptor));
     }
 
-    /// <summary>Whether a start takes the place of a preemptor, by a higher priority or within its quota.</summary>
+    /// <summary>Whether a start takes the place of a preemptor by its priority, quota or fair share.</summary>
     /// <remarks>That is a node of the victims that stop together, or another one that a gang needs too.</remarks>
     private bool TakesByRight(UnitRun start, UnitRun victim, WorkUnit preemptor) =>
         (StoppedWith(victim).Any(run => start.Nodes.Intersect(run.Nodes).Any()) || Displaces(start, preemptor))
         && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
             : RunningAt(start.From).FindAll(run => run == start || run.From < start.From) is var running
-                && !_reference.Borrows(start.Unit.Queue, preemptor.Queue, running));
+                && (!_reference.Borrows(start.Unit.Queue, preemptor.Queue, running)
+                    || IsFairer(start, victim, preemptor, running)));
+
+    /// <summary>The other starts of its queue since the stop may have been decided after this one.</summary>
+    private bool IsFairer(UnitRun start, UnitRun victim, WorkUnit preemptor, List<UnitRun> running) =>
+        _reference.BorrowsLess(start.Unit.Queue, preemptor.Queue, preemptor.Gpus, running.FindAll(run =>
+            run == start || run.Unit.Queue != start.Unit.Queue || run.From <= victim.StoppedAt));
 
     private IEnumerable<UnitRun> StoppedWith(UnitRun victim) =>
         _runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt));

@@ -111,6 +111,21 @@ public sealed class ExactSharingRulesTests
         Rules.VictimsInOneRegion, Victim(Node(0)), Victim(s_far), Run(Unit("other", queue), Node(node), 110)));
 
     [Theory]
+    [InlineData(true, 3, false)]
+    [InlineData(true, 2, true)]
+    [InlineData(false, 3, true)]
+    public void A_borrower_excuses_victims_in_two_regions_only_by_its_fair_share(bool isFair, int held, bool isBroken)
+    {
+        var runs = Enumerable.Range(0, held).Select(n => Run(Unit($"held{n}", "a"), Node(1), 0));
+        var queues = Queues().SetItem(0, new() { Name = "all", FairSharePreemption = isFair });
+
+        Assert.Equal(isBroken, Breaks(
+            Rules.VictimsInOneRegion, TimeSpan.Zero,
+            [Victim(Node(0)), Victim(s_far), Run(Unit("other", "borrower"), Node(0), 110), .. runs],
+            new WorldChange(At(1)) { Queues = queues }));
+    }
+
+    [Theory]
     [InlineData(2, false)]
     [InlineData(1, true)]
     public void An_owner_on_another_node_excuses_the_victims_only_of_a_gang_that_needs_it(int gpus, bool isBroken)
