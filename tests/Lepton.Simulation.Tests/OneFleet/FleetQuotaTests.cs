@@ -28,6 +28,20 @@ public sealed class FleetQuotaTests
         PendingReason.QuotaExceeded,
         With(s_four).Submit(0, 0, Asks(), 999, count: 4).Submit(20, 0, Asks(), 9).Until(30).Explain(1).Reason);
 
+    [Theory]
+    [InlineData(4000, 2)]
+    [InlineData(1000, 1)]
+    [InlineData(0, 0)]
+    public void Plans_count_the_waiting_work_that_has_fleet_quota_but_no_share_yet(int other, int counted)
+    {
+        var fleet = With(s_four, s_four with { Nominal = other / 2, Fleet = other }).Submit(0, 0, In(0), 999, count: 4)
+            .Submit(20, 0, In(0), 99, count: 2, queue: "other").Until(40);
+
+        var report = (WorldReport)fleet.Replay.Fleet.Ask(Region(0), new AskReport());
+
+        Assert.Equal(counted, report.Work.Where(work => work.What.On is null).Sum(work => work.Pieces));
+    }
+
     [Fact]
     public void Fixed_shares_stay() => Assert.Equal(
         [2, 2], With(s_four with { FollowsDemand = false }).Submit(0, 0, In(0), 99, 4).Until(30).Shares("default"));

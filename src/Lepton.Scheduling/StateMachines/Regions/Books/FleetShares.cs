@@ -27,6 +27,9 @@ internal sealed class FleetShares(RegionBooks books)
     /// <summary>The coordinator's last order; null once it has expired.</summary>
     public GiveShares? Order { get; set; }
 
+    /// <summary>What the other regions hold of the fleet quotas, as the coordinator last said.</summary>
+    public ImmutableArray<QueueUse> Elsewhere { get; set; } = [];
+
     /// <summary>The coordinator has not seen the settings yet, so changed limits allow no start.</summary>
     public bool AwaitsOrder { get; set; } = true;
 
@@ -102,6 +105,36 @@ internal sealed class FleetShares(RegionBooks books)
         ];
     }
 
+    /// <summary>Whether the coordinator brings the shares that a queue's work needs.</summary>
+    public bool FollowsDemand(int queue) =>
+        Order is not null && Layout?.Tops.Contains(books.Desk.Tree.TopOf(queue)) == true;
+
+    /// <summary>A new book of the whole fleet's quotas, with what all regions hold.</summary>
+    /// <param name="limits">They replace the limits of the settings.</param>
+    public QuotaBook WholeQuotas(IReadOnlyList<ShareAmount>? limits = null)
+    {
+        var (tree, kinds) = (new QueueTree(ShareLayout.Whole(books.Settings.Queues)), books.Desk.Kinds);
+        var (quotas, here) = (new QuotaBook(tree, kinds, null, limits).Planned, books.Desk.Quotas.Planned);
+        foreach (var queue in tree.Queues)
+        {
+            quotas.Charge(queue, [.. Enumerable.Range(0, here.Kinds).Select(kind => here.HeldBy(queue, kind))]);
+        }
+
+        foreach (var hold in books.Holds.All.Where(one => one is { Quota: not null, AwaitsAward: true }
+            or { Quota: not null, Kind: HoldKind.Quota or HoldKind.Bid }))
+        {
+            quotas.Release(hold.Quota!.Queue, hold.Quota.Amounts);
+        }
+
+        foreach (var use in Elsewhere)
+        {
+            if (tree.Find(use.Queue) is not (> 0 and var node) || kinds.Find(use.Kind) is not { } kind) continue;
+            quotas.Charge(node, [.. new long[kind], use.Amount]);
+        }
+
+        return quotas;
+    }
+
     /// <summary>The configured budgets with their present shares.</summary>
     public IEnumerable<TeamBudget> Budgets() => books.Settings.Budgets.OrEmpty().Select(budget =>
         budget.FollowsUse && Layout is { } layout
@@ -143,8 +176,8 @@ internal sealed class FleetShares(RegionBooks books)
 
     /// <summary>When the shares for waiting work will be here at the latest; null if its queue needs none.</summary>
     public DateTimeOffset? ArriveBy(in Asker asker, DateTimeOffset now) =>
-        Order is null || Layout?.Tops.Contains(books.Desk.Tree.TopOf(asker.Queue)) != true ? null
-        : Order.AwaitingShares.Contains(asker.Task.Job) ? now + books.Settings.RegionBeatEvery
+        !FollowsDemand(asker.Queue) ? null
+        : Order!.AwaitingShares.Contains(asker.Task.Job) ? now + books.Settings.RegionBeatEvery
         : asker.Since + (books.Settings.RegionBeatEvery * BeatsToArrive);
 
     /// <summary>By how much a transfer exceeds the known one; 0 if it is not one of this region.</summary>

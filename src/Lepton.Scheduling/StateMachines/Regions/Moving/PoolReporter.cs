@@ -53,12 +53,16 @@ internal sealed class PoolReporter(RegionBooks books)
             .DistinctBy(one => one.Name)
             .Select(one => (one.Name, Amounts: Amounts.Of(Capacity.Zero, one.Looks, 1, desk.Kinds)))
             .Append((Name: WorkClass.Cpu, Amounts: [1])).ToList();
+        QuotaBook? ofFleet = null;
         foreach (var queue in desk.Tree.Queues)
         {
+            var quotas = books.FleetShares.FollowsDemand(queue)
+                ? ofFleet ??= books.FleetShares.WholeQuotas()
+                : desk.Quotas;
             for (var kind = 0; kind < desk.Quotas.Kinds; kind++)
             {
                 if (!desk.Quotas.IsMetered(queue, kind)) continue;
-                var left = Math.Max(0, desk.Quotas.Available(queue, kind));
+                var left = Math.Max(0, quotas.Available(queue, kind));
 
                 // Without cores or memory, a queue can use no device either.
                 var limitsAll = left == 0 && kind <= ResourceKinds.Memory;

@@ -99,6 +99,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
     private void AddWaiting(WorkTally counts, Reach reach, Trial trial, Moment now)
     {
         var waits = new CapacityWaits(books);
+        QuotaBook? ofFleet = null;
         foreach (var (name, lines) in books.Queue.Queues)
         {
             if (books.Desk.Find(name) is not (>= 0 and var queue)) continue;
@@ -113,9 +114,11 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
                 var left = Movable.Left(movable.ExpectedLeft(work, work.On(from), now));
                 var count = WithSpeeds(new(what, 0, false, left, TimeSpan.Zero, 0), work, shape, from);
                 var pieces = alike.Sum(wait => wait.Tasks) / members;
-                var here = what.Regions.Contains(_self)
-                    ? TakeQuota(trial, alike.First().First, queue, pieces, members, now)
-                    : 0;
+                var first = alike.First().First;
+                var here = !what.Regions.Contains(_self) ? 0
+                    : books.FleetShares.FollowsDemand(queue) && !shape.IsFirm
+                    ? TakeFleetQuota(ofFleet ??= books.FleetShares.WholeQuotas(), first, queue, pieces, members)
+                    : TakeQuota(trial, first, queue, pieces, members, now);
                 if (here > 0) counts.Add(count with { Pieces = here });
                 if (here == pieces || what.Regions.Remove(_self) is not { IsEmpty: false } others) continue;
                 counts.Add(count with { What = count.What with { Regions = others }, Pieces = pieces - here });
@@ -138,6 +141,22 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             if (Math.Min(pieces - taken, allowed.Tasks / members) is not (> 0 and var more)) break;
             var each = books.Admission.Headroom(task.Shape, queue).Each;
             trial.Charge(queue, Amounts.Times(each, more * members), task.Shape);
+            taken += more;
+        }
+
+        return taken;
+    }
+
+    /// <summary>A share comes only once nodes would take the work, so the whole fleet's quota decides.</summary>
+    private int TakeFleetQuota(QuotaBook quotas, in Candidate task, int queue, int pieces, int members)
+    {
+        if (StartGates.Closing(books, task.Shape) is not null) return 0;
+        var taken = 0;
+        foreach (var piece in books.Admission.Charges(task.Shape, queue, members))
+        {
+            var more = (int)piece.Index().Where(kind => kind.Item > 0)
+                .Select(kind => Math.Max(0, quotas.Unused(queue, kind.Index)) / kind.Item).Append(pieces - taken).Min();
+            quotas.Charge(queue, Amounts.Times(piece, more));
             taken += more;
         }
 

@@ -37,7 +37,7 @@ internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, Com
         if (!books.Tenure.MayStart || !books.Peers.UsesClaims) return new Busy(books.Settings.ResendFirst);
         var report = new ShareReport(books.Self, books.Fleet.Regions, [], _shares.Transfers);
         if (ask.Elsewhere.IsDefault || _shares.Layout is not { } layout) return report;
-        _report = (_report.Number + 1, now.At, true);
+        (_report, _shares.Elsewhere) = ((_report.Number + 1, now.At, true), ask.Elsewhere);
         books.Desk.Count(books.Ledger);
         var position = new SharePosition(
             (books.Tenure.Epoch, _report.Number),
@@ -46,7 +46,7 @@ internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, Com
             _uses.Capacity(),
             [.. _shares.All.Select(_shares.WithUse)],
             _uses.All(now),
-            _requests.All(ask.Elsewhere, _uses, now));
+            _requests.All(_uses, now));
         return report with
         {
             Position = position with { CanRent = !books.Ledger.Rentable.IsEmpty, ActiveTeams = _uses.ActiveTeams() },

@@ -27,7 +27,7 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
 
     private readonly QueueDesk _desk = books.Desk;
 
-    public ImmutableArray<ShareRequest> All(ImmutableArray<QueueUse> elsewhere, ShareUses uses, Moment now)
+    public ImmutableArray<ShareRequest> All(ShareUses uses, Moment now)
     {
         var all = ImmutableArray.CreateBuilder<ShareRequest>();
         var held = uses.Holds.CountBy(hold => hold.Owner.Job).ToDictionary();
@@ -57,7 +57,7 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
                         var key = (wait, asker.Priority);
                         if (!known.TryGetValue(key, out var more))
                         {
-                            quotas ??= OfFleet(elsewhere);
+                            quotas ??= WithoutLimits();
                             known[key] = more = Offers(wait, asker, quotas, uses, ref steps, now);
                         }
 
@@ -111,31 +111,11 @@ internal sealed class ShareRequests(RegionBooks books, RegionSearches searches)
     }
 
     /// <summary>The quotas of one region with the whole fleet's work, without the limits that move.</summary>
-    private QuotaBook OfFleet(ImmutableArray<QueueUse> elsewhere)
+    private QuotaBook WithoutLimits()
     {
         var lifted = books.FleetShares.Layout!.Shares.Where(one => one is { Total: > 0, Quota.Role: ShareRole.Limit })
             .Select(one => new ShareAmount(one.Quota, QuotaBook.Unlimited / 4));
-        var tree = new QueueTree(ShareLayout.Whole(books.Settings.Queues));
-        var quotas = new QuotaBook(tree, _desk.Kinds, null, [.. lifted]).Planned;
-        var here = _desk.Quotas.Planned;
-        foreach (var queue in tree.Queues)
-        {
-            quotas.Charge(queue, [.. Enumerable.Range(0, here.Kinds).Select(kind => here.HeldBy(queue, kind))]);
-        }
-
-        foreach (var hold in books.Holds.All.Where(one => one is { Quota: not null, AwaitsAward: true }
-            or { Quota: not null, Kind: HoldKind.Quota or HoldKind.Bid }))
-        {
-            quotas.Release(hold.Quota!.Queue, hold.Quota.Amounts);
-        }
-
-        foreach (var use in elsewhere)
-        {
-            if (tree.Find(use.Queue) is not (> 0 and var node) || _desk.Kinds.Find(use.Kind) is not { } kind) continue;
-            quotas.Charge(node, [.. new long[kind], use.Amount]);
-        }
-
-        return quotas;
+        return books.FleetShares.WholeQuotas([.. lifted]);
     }
 
     private ImmutableArray<ShareOffer> Offers(
