@@ -29,6 +29,33 @@ public sealed class SharePlanTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(null)]
+    public void A_queue_that_borrows_loses_its_lowest_priorities(int? region)
+    {
+        var fleet = Fleet([16, 8], Lab(16, 8))
+            .Submit(0, 0, Gpus(4, 0) with { GangSize = 2 }, 999, priority: 80, queue: "a")
+            .Submit(1, 0, Gpus(1, 0), 999, count: 8, queue: "a")
+            .Submit(20, 0, Gpus(1), 999, count: 8, priority: 10, queue: "a")
+            .Submit(99, 0, Gpus(3, region) with { GangSize = 2 }, 999, queue: "b").Until(150);
+
+        Assert.Equal((2, 0), (fleet.Running(3), fleet.Stops(0)));
+        Assert.Equal(region is null ? (0, 6) : (6, 0), (fleet.Stops(1), fleet.Stops(2)));
+    }
+
+    [Fact]
+    public void Waiting_tasks_reclaim_from_the_lowest_priority_once_its_queue_borrows()
+    {
+        var fleet = Fleet([16, 16], Lab(16, 16))
+            .Submit(0, 0, Gpus(4, 0) with { GangSize = 2 }, 999, priority: 80, queue: "a")
+            .Submit(1, 0, Gpus(1, 0), 999, count: 6, queue: "a").Submit(1, 0, Gpus(1, 1), 999, count: 2, queue: "a")
+            .Submit(8, 0, Gpus(1, 0), 999, count: 4, queue: "b")
+            .Submit(99, 0, Gpus(1), 999, count: 12, priority: 10, queue: "a").Until(150);
+
+        Assert.Equal((4, 0, 2), (fleet.Running(3), fleet.Stops(0), fleet.Stops(1)));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Higher_priority_preempts_in_two_regions_only_by_the_stops_of_the_plan(bool hasStops)

@@ -37,6 +37,10 @@ internal sealed class ShareOrders
         [
             .. _plan.Awaited.Except(_plan.Starts.Where(one => one.At.Region == region && !one.HasFreeNodes)
                 .Select(one => one.Waiter.Request.First.Job)),
+
+            // A search under the ceiling that waits for a guarantee would take larger victims than the start needs.
+            .. _plan.Starts.Where(one => one.At.Region == region && _world.Kinds.Any(kind => LacksGuarantee(one, kind)))
+                .Select(one => one.Waiter.Request.First.Job).Distinct(),
         ],
         Settled =
         [
@@ -80,6 +84,11 @@ internal sealed class ShareOrders
     private static bool IsSettled(SharePool pool) => pool.Shares.OfType<ShareStatus>().ToList() is var all
         && all.TrueForAll(share => !share.IsExceeded && share.Total == all[0].Total) && pool.Sum <= all[0].Total;
 
+    private bool LacksGuarantee(PlannedStart start, int kind) =>
+        start.At.Amounts[kind] > 0 && _world.Tree.TopOf(start.Waiter.Queue) != start.Waiter.Queue
+        && _world.PoolOf(ShareRole.Nominal, false, start.Waiter.Queue, kind) is { } pool
+        && pool.Targets[start.At.Region] > pool.Amounts[start.At.Region];
+
     private RegionId Name(int region) => _world.Reports[region].Region;
 
     private ShareTransfer More(SharePool pool, RegionId from, RegionId to, long amount) =>
@@ -101,9 +110,7 @@ internal sealed class ShareOrders
         foreach (var here in _plan.Starts.GroupBy(one => (one.At.Region, Top: _world.Tree.TopOf(one.Waiter.Queue))))
         {
             var (region, top) = here.Key;
-            foreach (var kind in _world.Kinds.Where(kind => _world.Tree.ChildrenOf(top) > 0 && here.Any(one =>
-                _world.PoolOf(ShareRole.Nominal, false, one.Waiter.Queue, kind) is { } pool
-                && pool.Targets[region] > pool.Amounts[region] && one.At.Amounts[kind] > 0)))
+            foreach (var kind in _world.Kinds.Where(kind => here.Any(one => LacksGuarantee(one, kind))))
             {
                 var most = _plan.Use.HeldBy(region, top, kind) - here.Sum(one => one.At.Amounts[kind]);
                 yield return (region, CeilingOf(top, kind, false), most);

@@ -123,8 +123,8 @@ internal sealed class SharePlan
         }
     }
 
-    /// <summary>Victims that can stop now come first, then regions that have the shares, then the job's own.</summary>
-    private (bool, int, int, bool, bool) Rank(Waiter waiter, Opening at, Stage stage)
+    /// <summary>The cheapest victims come first, then regions that have the shares, then the job's own.</summary>
+    private (bool, int, int, int, bool, bool) Rank(Waiter waiter, Opening at, Stage stage)
     {
         var victims = stage is Stage.Victims or Stage.Stops && at.Offer.Victims is [var first, ..] ? first : [];
         var lacks = Use.PoolsOf(waiter.Queue, at.Amounts, waiter.Request.IsFirm).Any(one =>
@@ -133,6 +133,7 @@ internal sealed class SharePlan
         return (
             victims.Any(one => one.State == ShareUseState.Protected),
             victims.Select(one => one.Queue == waiter.Request.Queue ? one.Priority + 1 : 0).DefaultIfEmpty().Max(),
+            victims.Select(one => one.State > ShareUseState.Held ? one.Priority : 0).DefaultIfEmpty().Max(),
             victims.Length,
             lacks,
             _world.Reports[at.Region].Region != waiter.Request.First.Owner);
