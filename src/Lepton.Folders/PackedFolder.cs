@@ -66,6 +66,7 @@ public sealed class PackedFolder : IDisposable
         var walk = new FolderWalk(disk, folder, named, onlyNamed) { Excluded = without };
         var entries = walk.Find();
         var notes = walk.Notes.ToList();
+        if (LineEnds.Warning(disk, entries, named) is { } warning) notes.Add(warning);
         var archive = new FileStream(
             Path.Combine(Path.GetTempPath(), $"lepton-{Guid.NewGuid():N}.tar"),
             FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, 1 << 16, FileOptions.DeleteOnClose);

@@ -43,6 +43,32 @@ public sealed class GitFolderTests : IDisposable
             ": c.csv, data/deep/large.bin, inner/data/y.py. ", Assert.Single(notes), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("true", ".gitignore")]
+    [InlineData("false", ".gitignore Logs/a")]
+    [IntegrationTier]
+    public void Case_counts_where_it_does_for_git(string ignoresCase, string expected)
+    {
+        Shell($"""
+            git init -q p; cd p; git config core.ignoreCase {ignoresCase}; mkdir Logs; : >Logs/a; echo logs/ >.gitignore
+            """);
+
+        Assert.Equal(expected, Packed("p", out _));
+    }
+
+    [Fact]
+    public void Scripts_with_CRLF_get_one_note()
+    {
+        Shell("""
+            mkdir p; cd p; printf 'set -e\r\n' | tee run.sh >notes.txt; printf 'set -e\n' >good.sh
+            printf '#!/usr/bin/python3\r\n' | tee train.py >helper.py
+            """);
+
+        Packed("p", out var notes, "train.py");
+
+        Assert.EndsWith(": run.sh, train.py. Save them with LF", Assert.Single(notes), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_link_to_an_ignored_file_and_an_ignored_environment_get_a_note()
     {

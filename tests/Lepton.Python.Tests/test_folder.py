@@ -57,6 +57,21 @@ class FolderTests(FolderTest):
             listed = self.call("git", "-C", self.folder, "ls-files", "-zco", "--exclude-standard")
             self.assertEqual(set(listed.split("\0")[:-1]), set(self.members()))
 
+    @needs_git
+    def test_case_counts_where_it_does_for_git(self) -> None:
+        self.call("git", "init", "-q")
+        self.put("Logs/a")
+        self.put(".gitignore", "logs/")
+        self.assertIn("Logs/a", self.members())
+        self.call("git", "config", "core.ignoreCase", "true")
+        self.assertNotIn("Logs/a", self.members())
+
+    def test_a_note_names_scripts_with_crlf(self) -> None:
+        for name, text in {"run.sh": "set -e\r\n", "good.sh": "set -e\n", "notes.txt": "a\r\n"}.items():
+            self.put(name, text)
+        self.members()
+        self.assertTrue(self.notes[0].endswith(": run.sh. Save them with LF"), self.notes)
+
     def test_a_note_names_what_only_git_ignores(self) -> None:
         for name in ("data/train.bin", "old.bin", "__pycache__/a", "env/pyvenv.cfg"):
             self.put(name)

@@ -11,13 +11,19 @@ internal sealed record GitRepository(IReadOnlySet<string>? Tracked, IReadOnlyLis
 {
     public const string Folder = ".git";
 
+    /// <summary>Git sets <c>core.ignoreCase</c> where the file system does, as on Windows and macOS.</summary>
+    public bool IgnoresCase { get; private init; }
+
     public static GitRepository At(string top)
     {
         var configured = Ask(top, "config", "--path", "--get", "core.excludesFile");
         var local = Ask(top, "rev-parse", "--git-path", "info/exclude");
         string[] files = [Line(configured) ?? UsersFile(), Line(local) ?? $"{Folder}/info/exclude"];
         var tracked = Ask(top, "ls-files", "-z", "--cached") is { } listed ? Paths(listed) : null;
-        return new(tracked, [.. files.Select(file => Path.Combine(top, file))]);
+        return new(tracked, [.. files.Select(file => Path.Combine(top, file))])
+        {
+            IgnoresCase = Line(Ask(top, "config", "--bool", "--get", "core.ignoreCase")) == "true",
+        };
     }
 
     private static HashSet<string> Paths(byte[] listed)

@@ -21,6 +21,8 @@ internal sealed record IgnoreFiles
     /// <summary>What the innermost repository tracks, and how deep its top lies.</summary>
     private (IReadOnlySet<string>? Paths, int Depth) Tracked { get; init; }
 
+    private bool IgnoresCase { get; init; }
+
     /// <summary>Git ignores this folder, which is entered for the sake of its tracked files.</summary>
     private bool IsInIgnored { get; init; }
 
@@ -85,11 +87,12 @@ internal sealed record IgnoreFiles
     {
         for (var i = All.Count - 1; i >= 0; i--)
         {
-            var (name, depth, lines) = All[i];
+            var (name, depth, lines, ignoresCase) = All[i];
             if (name != file) continue;
+            var path = ignoresCase ? Array.ConvertAll(whole[depth..].ToArray(), Folded) : whole[depth..];
             for (var line = lines.Count - 1; line >= 0; line--)
             {
-                if (lines[line].Matches(whole[depth..], isFolder)) return !lines[line].TakesBack;
+                if (lines[line].Matches(path, isFolder)) return !lines[line].TakesBack;
             }
         }
 
@@ -99,8 +102,12 @@ internal sealed record IgnoreFiles
     private IgnoreFiles WithRepository(string top, int depth)
     {
         var git = GitRepository.At(top);
-        var lists = git.ExcludeFiles.Where(File.Exists).Select(path => Read(OfGit, path, depth));
-        return this with { All = All.AddRange(lists), Tracked = (git.Tracked, depth), LacksGit = git.Tracked is null };
+        var files = this with
+        {
+            Tracked = (git.Tracked, depth), LacksGit = git.Tracked is null, IgnoresCase = git.IgnoresCase,
+        };
+        var lists = git.ExcludeFiles.Where(File.Exists).Select(path => files.Read(OfGit, path, depth));
+        return files with { All = All.AddRange(lists) };
     }
 
     private IgnoreFiles WithFiles(string folder, int depth)
@@ -109,15 +116,20 @@ internal sealed record IgnoreFiles
         return this with { All = All.AddRange(there.Select(name => Read(name, Path.Combine(folder, name), depth))) };
     }
 
-    private static Rules Read(string kind, string path, int depth)
+    private Rules Read(string kind, string path, int depth)
     {
         using var reader = new StreamReader(FileCalls.ReadUnlocked(path));
-        return new Rules(kind, depth, [.. reader.ReadToEnd().Split('\n').Select(IgnoreRule.Of).OfType<IgnoreRule>()]);
+        var lines = (IgnoresCase ? Folded(reader.ReadToEnd()) : reader.ReadToEnd()).Split('\n');
+        return new Rules(kind, depth, [.. lines.Select(IgnoreRule.Of).OfType<IgnoreRule>()], IgnoresCase);
     }
+
+    /// <summary>Git folds only the case of ASCII letters.</summary>
+    private static string Folded(string text) =>
+        string.Concat(text.Select(c => char.IsAsciiLetterUpper(c) ? char.ToLowerInvariant(c) : c));
 
     private static bool IsRepository(string folder) => Path.Exists(Path.Combine(folder, GitRepository.Folder));
 
     private static string[] Steps(string path) => path == "." ? [] : path.Split(Path.DirectorySeparatorChar);
 
-    private sealed record Rules(string File, int Depth, IReadOnlyList<IgnoreRule> Lines);
+    private sealed record Rules(string File, int Depth, IReadOnlyList<IgnoreRule> Lines, bool IgnoresCase);
 }

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from ._errors import LeptonError
-from ._runtime import scratch
+from ._local_names import local_names
+from ._runtime import say, scratch
 
 if TYPE_CHECKING:
     from ._http import Connection, Json
@@ -104,7 +105,7 @@ class Folder(_Item):
 
     def download(self, target: StrPath) -> Path:
         """Saves its files in this folder, and returns the path."""
-        places = {name: _below(Path(target), name) for name in self.names()}
+        places = _places(Path(target), self.names())
         Path(target).mkdir(parents=True, exist_ok=True)
         for name, place in places.items():
             self[name].download(place)
@@ -125,8 +126,16 @@ def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
 
 
 def _below(folder: Path, name: str) -> Path:
+    return _places(folder, [name])[name]
+
+
+def _places(folder: Path, names: list[str]) -> dict[str, Path]:
     """A task chooses the names of its files, so none may lead out of the folder."""
-    parts = name.split("/")
-    if any(part in ("", "..") or (os.name == "nt" and set(part) & set('\\:*?"<>|')) for part in parts):
-        raise LeptonError(f"'{name}' cannot be the name of a file here.", "Download that file under another name.")
-    return folder.joinpath(*parts)
+    for name in names:
+        if {"", ".."} & set(name.split("/")):
+            raise LeptonError(f"'{name}' cannot be the name of a file here.", "Download that file under another name.")
+    local = local_names(names)
+    if renamed := [f"'{name}' as '{local[name]}'" for name in names if local[name] != name]:
+        more = f" and {len(renamed) - 3} more" if len(renamed) > 3 else ""
+        say(f"renamed for this system: {', '.join(renamed[:3])}{more}")
+    return {name: folder.joinpath(*local[name].split("/")) for name in names}

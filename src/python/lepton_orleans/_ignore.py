@@ -32,24 +32,25 @@ def _members(text: str) -> str:
     return f"[{'^' * negated}{members}]" if members else _NEVER
 
 
-def _name_pattern(step: str) -> re.Pattern[str]:
+def _name_pattern(step: str, ignores_case: bool) -> re.Pattern[str]:
     def regex(part: str) -> str:
         if part[0] in "[\\":
             return _NEVER if len(part) == 1 else _members(part[1:-1]) if part[0] == "[" else re.escape(part[1])
         return ".*" if part[0] == "*" else "." if part == "?" else re.escape(part)
 
-    return re.compile("".join(map(regex, _PART.findall(step))), re.DOTALL)
+    flags = re.DOTALL | re.IGNORECASE | re.ASCII if ignores_case else re.DOTALL
+    return re.compile("".join(map(regex, _PART.findall(step))), flags)
 
 
 class _Rule:
     """One line of an ignore file."""
 
-    def __init__(self, line: str) -> None:
+    def __init__(self, line: str, ignores_case: bool) -> None:
         self.takes_back = line.startswith("!")
         self._folders_only = line.endswith("/")
         pattern = line.removeprefix("!").removesuffix("/")
         self._anywhere = "/" not in pattern
-        self._steps = [None if s == "**" else _name_pattern(s) for s in pattern.lstrip("/").split("/")]
+        self._steps = [None if s == "**" else _name_pattern(s, ignores_case) for s in pattern.lstrip("/").split("/")]
 
     def matches(self, path: Steps, is_folder: bool) -> bool:
         return (is_folder or not self._folders_only) and self._from(0, path[-1:] if self._anywhere else path)
@@ -69,11 +70,12 @@ class _File:
     rules: list[_Rule]
 
 
-def _read(path: Path, is_own: bool, depth: int) -> tuple[_File, ...]:
+def _read(path: Path, is_own: bool, depth: int, ignores_case: bool) -> tuple[_File, ...]:
     if not os.path.isfile(path):
         return ()
     lines = (re.sub(r"(?<!\\) +$", "", line.rstrip("\r")) for line in read_text(path).split("\n"))
-    return (_File(is_own, depth, [_Rule(line) for line in lines if line.strip("!/") and line[0] != "#"]),)
+    rules = [_Rule(line, ignores_case) for line in lines if line.strip("!/") and line[0] != "#"]
+    return (_File(is_own, depth, rules),)
 
 
 def _git(top: Path, *arguments: str) -> str | None:
@@ -97,6 +99,7 @@ class Ignoring:
     tracked: frozenset[Steps] = frozenset()
     is_in_ignored: bool = False
     lacks_git: bool = False
+    ignores_case: bool = False
 
     @staticmethod
     def of(folder: Path) -> Ignoring:
@@ -137,8 +140,8 @@ class Ignoring:
         return None
 
     def _with_files(self, folder: Path) -> Ignoring:
-        depth = len(self.here)
-        found = _read(folder / ".gitignore", False, depth) + _read(folder / ".leptonignore", True, depth)
+        how = len(self.here), self.ignores_case
+        found = _read(folder / ".gitignore", False, *how) + _read(folder / ".leptonignore", True, *how)
         return replace(self, files=self.files + found)
 
     def _with_repository(self, top: Path) -> Ignoring:
@@ -150,5 +153,6 @@ class Ignoring:
         listed = _git(top, "ls-files", "-z", "--cached")
         paths = [tuple(path.split("/")) for path in (listed or "").split("\0") if path]
         tracked = frozenset(self.here + path[:n] for path in paths for n in range(1, len(path) + 1))
-        found = _read(top / users, False, len(self.here)) + _read(top / local, False, len(self.here))
-        return replace(self, files=self.files + found, tracked=tracked, lacks_git=listed is None)
+        folds = _git(top, "config", "--bool", "--get", "core.ignoreCase") == "true"
+        found = _read(top / users, False, len(self.here), folds) + _read(top / local, False, len(self.here), folds)
+        return replace(self, files=self.files + found, tracked=tracked, lacks_git=listed is None, ignores_case=folds)

@@ -3,6 +3,7 @@
 import argparse
 import ast
 import dataclasses
+import ntpath
 import os
 import re
 from collections.abc import Mapping
@@ -41,8 +42,11 @@ def _differ_by_folders(own: object, sent: object, project: str, scratch: str) ->
     places[os.getcwd()] = project
     here = repr(own)
     there = re.sub("|".join(map(re.escape, sorted(places, reverse=True))), lambda found: places[found[0]], here)
+    of_driver = repr(sent)
+    if ntpath.splitdrive(project)[0]:
+        there, of_driver = (re.sub(r"\\+", "/", text).replace("//", "/") for text in (there, of_driver))
     # A text that leaves something out, by dots, may hide another difference.
-    return there != here and "..." not in here and there == repr(sent)
+    return there != here and "..." not in here and there == of_driver
 
 
 def _read_from_machine(file: str, variables: list[str]) -> set[str]:

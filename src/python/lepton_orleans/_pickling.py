@@ -9,7 +9,7 @@ import sys
 import types
 import typing
 from collections.abc import Iterable, Iterator
-from pathlib import Path
+from pathlib import Path, PosixPath, WindowsPath
 from typing import Any
 
 from . import _script, _unpickling
@@ -121,6 +121,9 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         kind = type(item)
         if kind is types.CodeType:
             self.has_code = True
+        elif kind in (PosixPath, WindowsPath):
+            # The reader may run on another system, which cannot make this class.
+            return Path, (item.as_posix(),)
         elif kind is io.TextIOWrapper and item not in (sys.stdout, sys.stderr):
             raise TypeError("it is an open file")
         elif kind is _CACHED:

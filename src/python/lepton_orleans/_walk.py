@@ -28,6 +28,13 @@ def _is_of_tools(path: Path) -> bool:
     return is_cache or path.name[0] == "." or any(os.path.exists(path / sign) for sign in ("pyvenv.cfg", "conda-meta"))
 
 
+def _is_shell_with_crlf(entry: Entry) -> bool:
+    if entry.path.suffix not in (".sh", ".bash", ".sbatch") or not stat.S_ISREG(entry.state.st_mode):
+        return False
+    with entry.path.open("rb") as script:
+        return b"\r\n" in script.read(1024)
+
+
 class Walk:
     """A link that stays in the folder is kept. Of one that leads out, the target is taken."""
 
@@ -47,6 +54,11 @@ class Walk:
         for entry in self.entries:
             if entry.link and (target := self._inside(entry.path)) not in names:
                 self.notes.append(f"'{entry.name}' is a link to '{target}', which is not uploaded")
+        if scripts := [entry.name for entry in self.entries if _is_shell_with_crlf(entry)]:
+            self.notes.append(
+                "Linux misreads scripts whose lines end in CRLF, and may ignore `set -e` in them: "
+                f"{', '.join(scripts[:_NAMES_SHOWN])}. Save them with LF"
+            )
         if ignored := self._ignored_by_git:
             more = f" and {len(ignored) - _NAMES_SHOWN} more" if len(ignored) > _NAMES_SHOWN else ""
             self.notes.append(
