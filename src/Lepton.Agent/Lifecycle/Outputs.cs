@@ -23,6 +23,9 @@ internal sealed class Outputs(
     /// <summary>Sentences about single files in one message.</summary>
     private const int ToldAtMost = 5;
 
+    /// <summary>A spec without <c>outputs</c> keeps its output folder up to these sizes.</summary>
+    private const long UndeclaredFiles = 1000, UndeclaredBytes = 1L << 30;
+
     /// <summary>How long a region that answers heartbeats may refuse files before they are given up.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
 
@@ -70,7 +73,7 @@ internal sealed class Outputs(
         string[] said = [end.Message, .. failures, .. notes];
         return end with
         {
-            Cause = isDone && failures.Count > 0 ? AttemptEndCause.Internal : end.Cause,
+            Cause = isDone && failures.Count > 0 && !Declared.IsEmpty ? AttemptEndCause.Internal : end.Cause,
             Message = string.Join("; ", said.Where(s => s.Length > 0)),
             Artifacts = kept,
         };
@@ -91,20 +94,29 @@ internal sealed class Outputs(
         _files = _files with { Missing = OutputFiles.Choose(all, Declared, MayLack).Missing };
     }
 
-    private static bool IsShorter(TaskFolder files, ArtifactRef earlier)
+    private static bool IsShorter(TaskFolder files, ArtifactRef old) => SizeOf(files, old.Name) < old.SizeBytes;
+
+    private static long? SizeOf(TaskFolder files, string name)
     {
         try
         {
-            return files.StateOf(earlier.Name).SizeBytes < earlier.SizeBytes;
+            return files.StateOf(name).SizeBytes;
         }
         catch (IOException)
         {
-            return false;
+            return null;
         }
     }
 
-    private OutputFiles Choose() =>
-        OutputFiles.Choose(new TaskFolder(folder.Out, folder.OfTask).Read(), Declared, MayLack);
+    private OutputFiles Choose()
+    {
+        var files = new TaskFolder(folder.Out, folder.OfTask);
+        var chosen = OutputFiles.Choose(files.Read(), Declared, MayLack);
+        var keepsAll = Declared.IsEmpty && assignment.Run.Template is { Map: null, Replica: null }
+            && chosen.Unnamed.Count <= UndeclaredFiles
+            && chosen.Unnamed.Sum(name => SizeOf(files, name) ?? 0) <= UndeclaredBytes;
+        return keepsAll ? chosen with { Names = chosen.Unnamed, Unnamed = [] } : chosen;
+    }
 
     private async Task<(ImmutableArray<ArtifactRef> Kept, List<string> Lost)> Send(
         Sending sending, CancellationToken cancel)

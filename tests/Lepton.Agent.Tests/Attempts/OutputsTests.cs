@@ -98,10 +98,24 @@ public sealed class OutputsTests : IAsyncDisposable
         Assert.Equal($"declared output '{outputs}' was not written; out/ holds: nothing", end.Message);
     }
 
+    [Theory]
+    [InlineData("mkdir a; echo x >a/result.json; echo y >../work/other", "a/result.json", "")]
+    [InlineData("true", "", "")]
+    [InlineData("truncate -s 1025M large", "", "1 file in the output folder is not kept")]
+    [InlineData("seq 1001 | xargs touch", "", "1001 files in the output folder are not kept")]
+    public async Task Without_patterns_a_small_output_folder_is_kept(string script, string kept, string message)
+    {
+        var end = await Run(script, "");
+
+        Assert.Equal(AttemptEndCause.Completed, end.Cause);
+        Assert.Equal(kept, string.Join(' ', end.Artifacts.Select(a => a.Name)));
+        Assert.Equal(message, end.Message.Replace(",0", "0", StringComparison.Ordinal).Split(',')[0]);
+    }
+
     [Fact]
     public async Task The_log_tells_of_files_that_no_pattern_names()
     {
-        var assignment = Assignment("printf 'no newline'; echo x >forgotten.bin", "");
+        var assignment = Assignment("printf 'no newline'; echo x >forgotten.bin; echo m >model.pt", "*.pt");
         await _bench.Run(assignment);
 
         Assert.Equal(
