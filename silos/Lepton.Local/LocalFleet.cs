@@ -1,6 +1,7 @@
 using Lepton.Client;
 using Lepton.Linux;
 using Lepton.Local.Agents;
+using Lepton.Local.Demo;
 using Lepton.Local.Regions;
 using Lepton.Regions;
 using Spectre.Console;
@@ -36,7 +37,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
 
     public async Task Start(CancellationToken cancel)
     {
-        var starting = RegionPlan.Hosted(options).Select(plan => RegionHost.Start(plan.ToConfiguration(Plans, options.Verbose), cancel)).ToList();
+        var starting = RegionPlan.Hosted(options).Select(plan => RegionHost.Start(Configure(plan), cancel)).ToList();
         foreach (var start in starting)
         {
             try
@@ -66,9 +67,16 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
         AnsiConsole.Write(FleetTable.Of(hosted, running, devices, AnsiConsole.Profile.Width));
     }
 
+    private Hosting.RegionConfiguration Configure(RegionPlan plan)
+    {
+        var region = plan.ToConfiguration(Plans, options.Verbose);
+        return options.IsDemo ? DemoFleet.Configure(region) : region;
+    }
+
     /// <returns>What the nodes offer, for the table.</returns>
     private string ClaimDevices()
     {
+        if (options.IsDemo) return DemoFleet.Description;
         if (options.Devices != NodeOffer.RealDevices) return options.Devices;
         var node = NodeOffer.MachineNode(options);
         var isHosted = RegionPlan.Hosted(options).Any(plan => plan.Region == node.Region);
@@ -81,6 +89,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
     private AgentProcess Start(AgentPlan plan)
     {
         var offer = NodeOffer.Of(options, plan.Node, MachineMemory.Bytes());
+        if (options.IsDemo) offer = offer with { Devices = DemoFleet.DevicesOf(plan.Node.Region) };
         return AgentProcess.Start(
             plan, options.Cpus, offer.Memory, _areGpusTaken ? NodeOffer.NoDevices : offer.Devices,
             NodeSettings.LabelsOf(options, plan.Node), NodeSettings.TaintsOf(options, plan.Node),

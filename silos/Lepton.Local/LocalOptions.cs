@@ -62,6 +62,8 @@ public sealed record LocalOptions
 
     public required bool Verbose { get; init; }
 
+    internal bool IsDemo { get; init; }
+
     /// <summary>Where <c>LEPTON_HOME</c> points, else a folder under the user's data directory.</summary>
     public static string DefaultHome => HomeFolder.Of(Environment.GetEnvironmentVariable);
 
@@ -103,13 +105,21 @@ public sealed record LocalOptions
         {
             Description = "The --volume on which gangs share their checkpoint folders.",
         };
+        var demo = new Option<bool>("--demo") { Description = "Keep emulated GPUs busy with jobs of three teams." };
         var root = new RootCommand("Starts several regions of Lepton on this machine, each a cluster of its own, and runs the sample job.");
         Option[] all =
         [
             once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, memory,
-            labels, taints, example, volumes, checkpoints,
+            labels, taints, example, volumes, checkpoints, demo,
         ];
         foreach (var option in all) root.Options.Add(option);
+        root.Validators.Add(result =>
+        {
+            Option[] shape = [regions, only, nodes, devices, cpus, example, once];
+            var given = Array.Find(shape, one => result.GetResult(one) is { Implicit: false });
+            if (given is null || !result.GetValue(demo)) return;
+            result.AddError($"--demo has its own nodes and jobs, and takes no {given.Name}.");
+        });
         root.SetAction((parsed, cancel) =>
         {
             var options = new LocalOptions
@@ -137,7 +147,7 @@ public sealed record LocalOptions
                 Example = parsed.GetValue(example),
                 Verbose = parsed.GetValue(verbose),
             };
-            return run(options, cancel);
+            return run(parsed.GetValue(demo) ? Demo.DemoFleet.Of(options) : options, cancel);
         });
         return root;
     }

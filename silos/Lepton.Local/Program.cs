@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
 using Lepton.Client;
+using Lepton.Client.Cluster;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Local;
 using Lepton.Local.Backups;
+using Lepton.Local.Demo;
 using Lepton.Local.Regions;
 using Lepton.Local.Sample;
 using Lepton.Local.Sample.Digits;
@@ -73,6 +75,13 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
             AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory(), fleet.Regions[0].Configuration.Http);
         if (export is not null) Console.WriteLine($" To call lepton: {export}");
         if (options.Once) return succeeded ? 0 : 1;
+        if (options.IsDemo)
+        {
+            Console.WriteLine(" This is a demo: the GPUs are emulated, and the jobs only count steps.");
+            var server = fleet.Regions[0].Services.GetRequiredService<ClusterLepton>();
+            await new DemoWork(server, TimeProvider.System).Run(stop);
+        }
+
         await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         return 0;
     }

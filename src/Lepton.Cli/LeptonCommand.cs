@@ -23,6 +23,13 @@ internal static class LeptonCommand
         Action<string, IReadOnlyList<string>>? become = null)
     {
         var root = Root(terminal, time, machine, become, interrupted);
+        if (args.Count == 0)
+        {
+            foreach (var line in GroupedHelp.Basics(root)) await terminal.Out.WriteLineAsync(line);
+            await terminal.Out.FlushAsync(CancellationToken.None);
+            return ExitCodes.Done;
+        }
+
         var parsed = root.Parse(ProgramWords.Marked(args, root));
         if (parsed.Errors.Count > 0) return await Refuse(parsed, terminal);
         var code = await parsed.InvokeAsync(

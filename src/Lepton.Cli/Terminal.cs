@@ -8,6 +8,7 @@ internal sealed class Terminal : IDisposable
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
     private readonly Stream _out, _error;
+    private IDisposable? _settings;
 
     public Terminal(Stream input, Stream output, Stream error, bool isTerminal, int width, Func<string, string?> environment)
     {
@@ -53,7 +54,13 @@ internal sealed class Terminal : IDisposable
     /// <param name="isByKey">Was it a person who interrupted, and not a program?</param>
     public static Terminal OfProcess(Func<bool> isByKey)
     {
-        var canMove = System.Environment.GetEnvironmentVariable("TERM") != "dumb";
+        var (canMove, settings) = (System.Environment.GetEnvironmentVariable("TERM") != "dumb", default(IDisposable));
+        if (OperatingSystem.IsWindows())
+        {
+            var console = new WindowsConsole();
+            (canMove, settings) = (canMove && console.HasEscapes, console);
+        }
+
         var isTerminal = !Console.IsOutputRedirected && canMove;
         return new Terminal(
             Console.OpenStandardInput(),
@@ -69,6 +76,7 @@ internal sealed class Terminal : IDisposable
             IsInputTerminal = !Console.IsInputRedirected,
             HasReaderLeft = StandardStreams.HasReaderLeft,
             HasInput = StandardStreams.HasInput,
+            _settings = settings,
         };
     }
 
@@ -93,5 +101,6 @@ internal sealed class Terminal : IDisposable
     {
         Out.Dispose();
         Error.Dispose();
+        _settings?.Dispose();
     }
 }

@@ -40,6 +40,14 @@ public interface ILeptonFleet
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not report estimates.");
 
+    /// <summary>The attempts on each node since a time, and the present reservations.</summary>
+    /// <param name="from">The start of the span.</param>
+    /// <param name="owner">Only the attempts of this region's jobs, without reservations; null = all.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    Task<FleetTimeline> GetTimelineAsync(
+        DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} has no timeline.");
+
     /// <summary>The processes of all regions, or of one.</summary>
     Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not report silos.");

@@ -185,6 +185,10 @@ public sealed class ClusterLepton : ILepton
     public Task<CostReport> GetCostAsync(CostFilter filter, CancellationToken cancel = default) =>
         _topics.Costs.GetCostAsync(filter, cancel);
 
+    public Task<FleetTimeline> GetTimelineAsync(
+        DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
+        _topics.Timeline.GetTimelineAsync(from, owner, cancel);
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
         _topics.Costs.GetFeedbackAsync(from, filter, owner, cancel);

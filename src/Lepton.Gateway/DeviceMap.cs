@@ -17,23 +17,25 @@ internal static class DeviceMap
         return Of(v) with { Use = UseOf(node, v, own, now), Figures = Of(own) };
     }
 
-    /// <summary>Returns null unless the region was asked what its devices do.</summary>
-    public static DeviceUseCounts? UseOf(RegionView region, DateTimeOffset now) =>
-        (region.Activity.IsDefault ? region.DeviceCounts : DeviceCounts.Of(region, now)) is { } n
-            ? new() { Computing = n.Computing, Held = n.Held, Idle = n.Idle, Free = n.Free, Broken = n.Broken }
-            : null;
+    /// <summary>Is unset unless the region was asked what its devices do.</summary>
+    public static ImmutableArray<PoolCounts> CountsOf(RegionView? region, DateTimeOffset now) =>
+        region is null ? default : region.Activity.IsDefault ? region.PoolCounts : PoolCounts.Of(region, now);
 
-    public static DeviceUseCounts Of(Dictionary<string, int> uses)
-    {
-        return new DeviceUseCounts
+    public static DeviceUseCounts? Of(DeviceCounts? n) => n is null
+        ? null
+        : new() { Computing = n.Computing, Held = n.Held, Idle = n.Idle, Free = n.Free, Broken = n.Broken };
+
+    public static ImmutableArray<DevicePoolDetail> PoolsOf(RegionSummary region, ImmutableArray<PoolCounts> counts) =>
+    [
+        .. (region.ShownDevices.IsDefault ? region.Devices.OrEmpty() : region.ShownDevices).Select(pool => Of(pool) with
         {
-            Computing = uses.GetValueOrDefault(DeviceUses.Computing),
-            Held = uses.GetValueOrDefault(DeviceUses.Held),
-            Idle = uses.GetValueOrDefault(DeviceUses.Idle),
-            Free = uses.GetValueOrDefault(DeviceUses.Free),
-            Broken = uses.GetValueOrDefault(DeviceUses.Broken),
-        };
-    }
+            Reserved = region.ShownDevices.IsDefault ? null : pool.Reserved,
+            Use = Of(counts.OrEmpty().FirstOrDefault(one => one.Pool == DevicePoolKey.Of(pool))?.Counts),
+        }),
+    ];
+
+    public static JobDevices? Of(JobPlacement? job) =>
+        job is { Devices: > 0 } ? new() { Count = job.Devices, Models = job.Models } : null;
 
     public static string UseOf(NodeView node, DeviceView device, DeviceActivity? activity, DateTimeOffset now) =>
         DeviceCounts.Of(node, device, activity, now) switch

@@ -34,11 +34,17 @@ internal static class ProgressMap
         ? Of(new ProgressView(last with { Total = last.Total ?? template.Speed?.Steps }, null))
         : null;
 
-    public static async Task<WorkProgress?> ProgressOf(
-        this MachineAsker asker, JobDescription job, CancellationToken cancel) => job.EndedAt is not null
-        ? null
-        : await asker.ItemsOf(job.Job, from g in job.Spec.Groups where g.Template.Map is not null select g.Name, cancel)
-            ?? (await asker.ProgressOf([job.Job], cancel)).GetValueOrDefault(job.Job);
+    public static async Task<LiveJob?> LiveOf(this MachineAsker asker, JobDescription job, CancellationToken cancel)
+    {
+        if (job.EndedAt is not null) return null;
+        var maps = job.Spec.Groups.Where(group => group.Template.Map is not null).Select(group => group.Name);
+        var items = asker.ItemsOf(job.Job, maps, cancel);
+        return (await asker.LiveOf([job.Job], cancel)).GetValueOrDefault(job.Job).WithItems(await items);
+    }
+
+    /// <summary>The items of a map go before the steps of its workers.</summary>
+    public static LiveJob? WithItems(this LiveJob? live, WorkProgress? items) =>
+        items is null ? live : (live ?? new(items)) with { Progress = items };
 
     /// <summary>The progress of the first of these maps that has begun and is not over; null: there is none.</summary>
     public static async Task<WorkProgress?> ItemsOf(
@@ -64,19 +70,33 @@ internal static class ProgressMap
         return null;
     }
 
+    /// <summary>Adds what only the region knows of a job: its progress, and where it runs.</summary>
+    public static T With<T>(this T job, LiveJob? live)
+        where T : JobSummary => live is null ? job : job with
+    {
+        Progress = live.Progress,
+        Waiting = live.IsWaiting && job.State == nameof(JobPhase.Active) ? true : null,
+        Regions = live.Placement is { } placed ? [.. placed.Regions.Select(region => region.Value)] : null,
+        Devices = DeviceMap.Of(live.Placement) ?? job.Devices,
+    };
+
     /// <param name="jobs">Jobs that one region holds for one owner.</param>
-    public static async Task<Dictionary<JobId, WorkProgress?>> ProgressOf(
+    public static async Task<Dictionary<JobId, LiveJob>> LiveOf(
         this MachineAsker asker, IEnumerable<JobId> jobs, CancellationToken cancel)
     {
-        var found = new Dictionary<JobId, WorkProgress?>();
+        var found = new Dictionary<JobId, LiveJob>();
         try
         {
             foreach (var some in jobs.Chunk(JobsAtATime))
             {
                 var ask = new AskOverlay([.. some.Select(job => new TaskId(job, 0))]) { OfJobs = true };
                 var answer = asker.Try<Overlays>(Address.Of(some[0].Owner), ask, cancel);
-                var views = (await answer.WaitAsync(s_timeout, cancel))?.Jobs.OrEmpty() ?? [];
-                foreach (var (job, view) in some.Zip(views)) found[job] = Of(view);
+                if (await answer.WaitAsync(s_timeout, cancel) is not { } live) continue;
+                foreach (var (index, view) in live.Jobs.OrEmpty().Index())
+                {
+                    var placed = live.Placements.IsDefault ? null : live.Placements[index];
+                    found[some[index]] = new(Of(view), placed, !live.Placements.IsDefault && placed is null);
+                }
             }
         }
         catch (TimeoutException)
@@ -87,3 +107,6 @@ internal static class ProgressMap
         return found;
     }
 }
+
+/// <summary>What a region says of a job that has not ended.</summary>
+internal sealed record LiveJob(WorkProgress? Progress, JobPlacement? Placement = null, bool IsWaiting = false);

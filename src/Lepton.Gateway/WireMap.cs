@@ -28,6 +28,7 @@ internal static class WireMap
         Tasks = j.Tasks,
         Priority = j.Priority,
         User = j.User,
+        Devices = DeviceMap.Of(j.Request),
         SubmittedAt = j.SubmittedAt,
         EndedAt = j.EndedAt,
     };
@@ -69,6 +70,7 @@ internal static class WireMap
         Tasks = j.Spec.TaskCount,
         Priority = j.Spec.Priority,
         User = j.Spec.User,
+        Devices = DeviceMap.Of(JobPlacement.RequestOf(j.Spec)),
         SubmittedAt = j.SubmittedAt,
         EndedAt = j.EndedAt,
         Kind = j.Spec.Kind,
@@ -218,7 +220,7 @@ internal static class WireMap
 
     public static RegionDetail Of(FleetPicture.RegionAnswer answer, RegionId self, DateTimeOffset now)
     {
-        var summary = answer.Last;
+        var (summary, counts) = (answer.Last, DeviceMap.CountsOf(answer.View, now));
         return new RegionDetail
         {
             Region = answer.Region.Value,
@@ -235,13 +237,13 @@ internal static class WireMap
             Nodes = summary?.Nodes,
             ReadyNodes = summary?.ReadyNodes,
             Total = summary is null ? null : Of(summary.Total),
-            Allocated = summary is null ? null : Of(summary.Total - summary.Free),
+            Allocated = summary is null ? null : Of(summary.Allocated ?? (summary.Total - summary.Free)),
             LargestNode = summary is null ? null : Of(summary.LargestNode),
             Pending = summary?.Pending,
             Running = summary?.Running,
             Guests = summary?.GuestsHeld,
-            Devices = summary is null || summary.Devices.IsDefault ? [] : [.. summary.Devices.Select(DeviceMap.Of)],
-            Use = answer.View is { } view ? DeviceMap.UseOf(view, now) : null,
+            Devices = summary is null ? [] : DeviceMap.PoolsOf(summary, counts),
+            Use = DeviceMap.Of(counts.IsDefault ? answer.View?.DeviceCounts : DeviceCounts.Of(counts)),
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble ?? (summary is { IsEvacuated: true }
                 ? $"It is evacuated, and starts nothing until `lepton region evacuate {answer.Region} --undo`."

@@ -18,6 +18,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
     [InlineData("lists")]
     [InlineData("compare")]
     [InlineData("axes")]
+    [InlineData("timeline")]
     [InlineData("training")]
     [InlineData("map")]
     [InlineData("submit")]

@@ -12,13 +12,6 @@ namespace Lepton.Grains.Costs;
 [StatelessWorker]
 public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : Grain, ILedgerGrain
 {
-    /// <summary>Tasks looked at for one answer.</summary>
-    private const int MostTasks = 200_000;
-
-    private const int RowsAtATime = 1000;
-
-    private readonly Dictionary<JobId, JobRow?> _jobs = [];
-
     public async Task<SpentBook> Spent(SpentQuery query)
     {
         if (query.FromLedger) return await OfLedger(query);
@@ -43,14 +36,7 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
     {
         if (query.AsksForCalls) return;
         var running = await Tally(query with { From = query.To - TimeSpan.FromSeconds(1) });
-        var rows = JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store;
-        await foreach (var record in rows.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None))
-        {
-            if (record.Value.Row is not TaskRow task || (query.Team is { } team && task.Tenant != team)) continue;
-            if (await Job(task.Task.Job, rows) is { } job) running.Meet(task, job);
-        }
-
-        _jobs.Clear();
+        await RowsOf(query).ForEachLive(running.Meet);
         foreach (var line in running.Lines.Where(line => line.Running > 0))
         {
             sums.Add(new() { Key = line.Key, UsdMicrosPerHour = line.UsdMicrosPerHour, Running = line.Running });
@@ -167,44 +153,8 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         ? job.Spec.Name
         : $"{job.Spec.Name}/{job.Spec.GroupOf(task.Task.Index).Name}";
 
-    /// <summary>Tasks that run, and those that ended since the span began.</summary>
-    /// <returns>False: there were more than are looked at.</returns>
-    private async Task<bool> ForEach(SpentQuery query, Action<TaskRow, JobRow> take)
-    {
-        _jobs.Clear();
-        var met = 0;
-        var rows = JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store;
-        await foreach (var record in rows.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None))
-        {
-            await Meet(record);
-        }
+    private Task<bool> ForEach(SpentQuery query, Action<TaskRow, JobRow> take) => RowsOf(query).ForEach(take);
 
-        for (string? after = null; ;)
-        {
-            var over = new RowList("task/", s_over, null, false, RowsAtATime, after) { WithoutTotal = true };
-            var page = await rows.List(over, CancellationToken.None);
-            foreach (var record in page.Records)
-            {
-                if (record.Value.Row.Index.Time < query.From) return true;
-                if (met++ >= MostTasks) return false;
-                await Meet(record);
-            }
-
-            if ((after = page.Next) is null) return true;
-        }
-
-        async Task Meet(StoredRecord record)
-        {
-            if (record.Value.Row is not TaskRow task || (query.Team is { } team && task.Tenant != team)) return;
-            if (await Job(task.Task.Job, rows) is { } job) take(task, job);
-        }
-    }
-
-    private static readonly string[] s_over = [.. Enum.GetValues<TaskPhase>().Where(p => p.IsTerminal()).Select(p => p.ToString())];
-
-    private async Task<JobRow?> Job(JobId id, IRegionStore rows)
-    {
-        if (_jobs.TryGetValue(id, out var known)) return known;
-        return _jobs[id] = (await rows.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row as JobRow;
-    }
+    private TaskRows RowsOf(SpentQuery query) =>
+        new(JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store, query);
 }

@@ -123,7 +123,7 @@ internal sealed class SpentTally(
         AttemptUsage? usage)
     {
         var cores = demand.Capacity.MilliCpu / 1000.0;
-        var devices = run.Rate?.DeviceMilli / (double)DeviceAsk.Whole ?? Devices(run, demand);
+        var devices = Devices(run, demand);
         var rent = run.End?.MeanRent ?? run.Rate?.Rent;
         var history = prices.GetValueOrDefault(run.Region)?.OnNode(model ?? "", run.IsOnSpot, rent)
             ?? Reported(run.Rate, model ?? PriceBook.Cpu, model is null ? cores : devices);
@@ -161,7 +161,9 @@ internal sealed class SpentTally(
             : null;
 
     /// <summary>Of what was granted where that is known here, else as asked.</summary>
-    private static double Devices(AttemptRecord run, Demand demand) => run.Devices.IsDefaultOrEmpty
+    public static double Devices(AttemptRecord run, Demand demand) => run.Rate is { } rate
+        ? rate.DeviceMilli / (double)DeviceAsk.Whole
+        : run.Devices.IsDefaultOrEmpty
         ? demand.DeviceAsks() is [var first, ..] ? first.Count * first.ShareMilli / (double)DeviceAsk.Whole : 0
         : run.Devices.Sum(d => d.ShareMilli) / (double)DeviceAsk.Whole;
 

@@ -45,6 +45,7 @@ internal static class RouteRules
         GET     api/v1/silos                                        viewer
         GET     api/v1/events                                       viewer
         GET     api/v1/watch                                        viewer
+        GET     api/v1/timeline                                     viewer
         GET     api/v1/history                                      viewer
         GET     api/v1/cost                                         viewer
         GET     api/v1/feedback                                     viewer

@@ -67,17 +67,18 @@ internal static class CheckpointsCommand
         {
             Checkpoint = set.Id,
         };
+        var names = LocalNames.Of(context, set.Files.Select(file => file.Name));
         var options = new ParallelOptions { MaxDegreeOfParallelism = 6, CancellationToken = context.Cancel };
         await Parallel.ForEachAsync(set.Files, options, async (file, cancel) =>
         {
-            await downloader.Bring(new ChosenOutput(saved.Task, null, file), file.Name, cancel);
+            await downloader.Bring(new ChosenOutput(saved.Task, null, file), names[file.Name], cancel);
             progress.Ended();
         });
         downloader.Tidy();
         context.Print.Data(
             saved with { Items = [set] },
             LeptonJson.Default.TaskCheckpoints,
-            _ => set.Files.Select(file => Path.Combine(folder, file.Name)),
+            _ => set.Files.Select(file => Path.Combine(folder, names[file.Name])),
             _ => context.Print.Line($"{Words.Count(set.Files.Length, "file")}, {Words.Bytes(bytes)}, in {folder}"));
     }
 

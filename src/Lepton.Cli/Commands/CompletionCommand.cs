@@ -3,7 +3,7 @@ using Lepton.Cli.Completion;
 
 namespace Lepton.Cli.Commands;
 
-/// <summary><c>lepton completion bash|zsh|fish</c>: a script that the shell loads.</summary>
+/// <summary><c>lepton completion bash|zsh|fish|powershell</c>: a script that the shell loads.</summary>
 internal static class CompletionCommand
 {
     public static Command Create(Runner runner)
@@ -12,6 +12,8 @@ internal static class CompletionCommand
         command.Subcommands.Add(For(runner, "bash", "source <(lepton completion bash)", BashScript.Of));
         command.Subcommands.Add(For(runner, "zsh", "source <(lepton completion zsh)", ZshScript.Of));
         command.Subcommands.Add(For(runner, "fish", "lepton completion fish | source", FishScript.Of));
+        command.Subcommands.Add(For(
+            runner, "powershell", "lepton completion powershell | Out-String | iex", PowerShellScript.Of));
         return command;
     }
 

@@ -55,6 +55,7 @@ internal static class DownloadCommand
         var folder = asked.Folder ?? choice.Name;
         var progress = new DownloadProgress(context, choice.Files.Count, choice.Bytes);
         var downloader = new Downloader(context.Lepton, context.Time, folder, asked.Force, progress.Came);
+        var names = LocalNames.Of(context, choice.Files.Select(choice.PlaceOf));
         var there = new ConcurrentDictionary<ChosenOutput, string>();
         var failed = new ConcurrentQueue<LeptonException>();
         await Parallel.ForEachAsync(
@@ -64,7 +65,7 @@ internal static class DownloadCommand
             {
                 try
                 {
-                    there[output] = await downloader.Bring(output, choice.PlaceOf(output), cancel);
+                    there[output] = await downloader.Bring(output, names[choice.PlaceOf(output)], cancel);
                 }
                 catch (LeptonException e)
                 {

@@ -104,7 +104,7 @@ internal static class EvacuateCommand
         if (state.PlainJobCount == 0) return;
         context.Print.Line($"{Words.Count(state.PlainJobCount, "live plain job")} cannot move. Such jobs continue in "
             + $"other regions where they may, but only while the silo of {state.Region} runs.");
-        context.Print.Table(Grids.Of(state.PlainJobs, context.Print.Wide, context.Now));
+        context.Print.Table(new JobGrid(context).Of(state.PlainJobs));
         if (state.PlainJobCount > state.PlainJobs.Length) context.Print.Note("all: lepton jobs --live");
     }
 }

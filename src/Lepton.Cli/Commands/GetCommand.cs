@@ -25,7 +25,7 @@ internal static class GetCommand
             var job = await context.Lepton.GetJobAsync(
                 await context.JobOf(parsed.GetRequiredValue(id)), context.Cancel);
             if (WantsSpec(context)) Spec(context, job);
-            else context.Print.Data(job, LeptonJson.Default.JobDetail, j => [j.Id], j => context.Print.Table(Grids.Of([j], context.Print.Wide, context.Now)));
+            else context.Print.Data(job, LeptonJson.Default.JobDetail, j => [j.Id], j => context.Print.Table(new JobGrid(context).Of([j])));
             return ExitCodes.Done;
         });
         return command;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Lepton.Cli.Output;
 using Lepton.Client;
 using Lepton.Client.Wire;
 
@@ -21,7 +20,8 @@ internal static class JobsCommand
         foreach (var option in (ReadOnlySpan<Option>)[live, filter, sort, owner, limit, cursor]) command.Options.Add(option);
         runner.Bind(command, async (parsed, context) =>
         {
-            var page = await context.Lepton.ListJobsAsync(
+            var list = await JobList.Read(
+                context,
                 new JobFilter
                 {
                     Name = filters.Name(parsed),
@@ -35,14 +35,10 @@ internal static class JobsCommand
                     Sort = parsed.GetValue(sort),
                     Limit = parsed.GetValue(limit) ?? ListLimits.Default,
                     Cursor = parsed.GetValue(cursor),
-                },
-                context.Cancel);
-            context.Print.Data(
-                page,
-                LeptonJson.Default.PageJobSummary,
-                p => p.Items.Select(j => j.Id),
-                p => context.Print.Table(Grids.Of(p.Items, context.Print.Wide, context.Now)));
-            context.Print.Rest(page, "jobs");
+                });
+            context.Print.Data(list.Page, LeptonJson.Default.PageJobSummary, p => p.Items.Select(j => j.Id), _ => { });
+            if (context.Print.ForPeople) await list.Show(context);
+            if (list is not { Page.Total: 0, Services.Count: > 0 }) context.Print.Rest(list.Page, "jobs");
             return ExitCodes.Done;
         });
         return command;

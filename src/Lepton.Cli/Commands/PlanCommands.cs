@@ -72,13 +72,13 @@ internal static class PlanCommands
     }
 
     public static Command Apply(Runner runner) =>
-        Decision(runner, "apply", PlanAction.Apply, "Apply a plan.", "the newest that is proposed");
+        Decision(runner, "apply", PlanAction.Apply, "Apply a rebalancing plan.", "the newest that is proposed");
 
     public static Command Reject(Runner runner) =>
-        Decision(runner, "reject", PlanAction.Reject, "Reject a plan.", "the newest that is proposed");
+        Decision(runner, "reject", PlanAction.Reject, "Reject a rebalancing plan.", "the newest that is proposed");
 
     public static Command RollBack(Runner runner) => Decision(
-        runner, "rollback", PlanAction.RollBack, "Roll a plan back: move its tasks to where they were before.",
+        runner, "rollback", PlanAction.RollBack, "Undo a rebalancing plan: move its tasks back.",
         "the newest that moved something");
 
     private static Command Decision(Runner runner, string word, PlanAction action, string description, string usual)

@@ -248,14 +248,22 @@ internal static class StatusCommand
             return ExitCodes.Done;
         }
 
-        context.Print.Table(Grids.Of(regions.Items, context.Print.Wide));
+        if (GpuGrid.Of(regions.Items) is { Rows.Count: > 0 } gpus)
+        {
+            context.Print.Table(gpus);
+            context.Print.Line("");
+        }
+
+        var all = Grids.Of(regions.Items, context.Print.Wide);
+        context.Print.Table(context.Terminal.IsTerminal ? all.Without("DEVICES") : all);
         HoldingWords.Show(context.Print, regions.Items, await context.Lepton.Holdings(context.Cancel));
         var live = new JobFilter { LiveOnly = true, Limit = LiveJobsShown, User = user };
-        var jobs = await context.Lepton.ListJobsAsync(live, context.Cancel);
+        var list = await JobList.Read(context, live);
+        var jobs = list.Page;
         context.Print.Line("");
         var whose = user is null ? "" : $" of {user}";
-        if (jobs.Items.IsEmpty) context.Print.Line($"No job{whose} is alive. Submit one: lepton submit FILE");
-        else context.Print.Table(Grids.Of(jobs.Items, context.Print.Wide, context.Now));
+        if (jobs.Items.Length + list.Services.Count > 0) await list.Show(context);
+        else context.Print.Line($"No job{whose} is alive. Submit one: lepton submit FILE");
         if (user is not null) context.Print.Missing(jobs);
         if (jobs.Truncated) context.Print.Note(FormattableString.Invariant($"{jobs.Items.Length} of {jobs.Total:N0} live jobs; all: lepton jobs --live"));
         return ExitCodes.Done;

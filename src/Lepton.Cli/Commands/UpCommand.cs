@@ -44,10 +44,14 @@ internal static class UpCommand
             Description = "Which sample job to run. Implies --sample. Default: digits.",
         }.AcceptOnlyFromAmong("digits", "duration");
         var once = new Option<bool>("--once") { Description = "End with the sample job: exit code 0 when it has succeeded." };
+        var demo = new Option<bool>("--demo")
+        {
+            Description = "Keep a fleet of emulated GPUs busy with the jobs of three teams.",
+        };
         var command = new Command("up", "Start a fleet on this machine, for development; Ctrl-C stops it.")
         {
             regions, nodes, gpus, emulated, home, port, silo, gateway, cpus, memory, real, labels, taints, sample, once,
-            example, volumes, checkpoints,
+            example, volumes, checkpoints, demo,
         };
         runner.Bind(command, async (parsed, context) =>
         {
@@ -66,7 +70,16 @@ internal static class UpCommand
                     "--once ends the fleet with the sample job, and none was asked for.", "Add --sample.");
             }
 
-            var arguments = new List<string> { "--regions", string.Join(',', RegionNames.Of(parsed.GetValue(regions)!)) };
+            Option[] shape = [regions, nodes, gpus, emulated, cpus, real, sample, example, once];
+            var given = Array.Find(shape, one => parsed.GetResult(one) is { Implicit: false });
+            if (parsed.GetValue(demo) && given is not null)
+            {
+                throw new UsageException($"--demo has its own nodes and jobs, and takes no {given.Name}.");
+            }
+
+            List<string> arguments = parsed.GetValue(demo)
+                ? ["--demo"]
+                : ["--regions", string.Join(',', RegionNames.Of(parsed.GetValue(regions)!))];
             void Pass(string name, int? value)
             {
                 if (value is { } number) arguments.AddRange([name, number.ToString(CultureInfo.InvariantCulture)]);

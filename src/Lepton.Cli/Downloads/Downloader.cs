@@ -44,9 +44,16 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         var part = Path.Combine(folder, Unfinished, PartName(output, place));
         await Fill(part, output, cancel);
         if (output.File.Executable == true) FileRights.MakeExecutable(part);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        AtomicFile.Commit(part, file, AtomicFile.Options.NoSync);
-        return file;
+        try
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            AtomicFile.Commit(part, file, AtomicFile.Options.NoSync);
+            return file;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw Conflict($"'{output.File.Name}' of {output.Task} cannot be saved as '{file}': {refused.Message}");
+        }
     }
 
     /// <summary>Removes the place of unfinished files when there are none.</summary>

@@ -18,7 +18,8 @@ internal static class LocalProgram
             ? built
             : throw new UsageException(
                 $"The program of a local fleet is not there: neither {published}{(built is null ? "" : $" nor {built}")}.",
-                "Install lepton again from a release archive or package, or build silos/Lepton.Local.");
+                "An archive that ends in -cli has only the command line. Install lepton again from a full archive "
+                + "or package, or build silos/Lepton.Local.");
     }
 
     /// <summary>The agent, in a folder beside the program of a local fleet.</summary>

@@ -48,6 +48,7 @@ internal static class CommandGuide
         ("Develop and debug",
         [
             "up --sample",
+            "up --demo",
             "up --regions 2 --gpus 8xH100 --emulated",
             "exec last/0 -- nvidia-smi",
             "port-forward last/0 6006",
@@ -153,8 +154,26 @@ internal static class CommandGuide
             "completion bash",
             "completion zsh",
             "completion fish",
+            "completion powershell",
             "version --client",
         ]),
+    ];
+
+    /// <summary>What a bare <c>lepton</c> shows, in the order in which a newcomer needs them.</summary>
+    public static IReadOnlyList<(string Example, string Purpose)> Basics { get; } =
+    [
+        ("up --demo", "Try a busy fleet on this machine"),
+        ("login --server URL", "Sign in to a fleet"),
+        ("status", "See which GPUs are free"),
+        ("run --gpus 1 -- python train.py", "Run a command, and follow it"),
+        ("submit job.yaml", "Submit a job or service"),
+        ("jobs", "List jobs"),
+        ("logs last --follow", "Read a job's log"),
+        ("explain last", "Ask why a job waits"),
+        ("exec last -- nvidia-smi", "Run a command in a running task"),
+        ("download last", "Fetch a job's outputs"),
+        ("cancel last", "Cancel a job"),
+        ("dashboard", "Open the dashboard"),
     ];
 
     /// <summary>The whole command lines that show a command or one of its subcommands.</summary>

@@ -28,6 +28,20 @@ internal sealed class GroupedHelp(Terminal terminal) : SynchronousCommandLineAct
         return ExitCodes.Done;
     }
 
+    /// <summary>The answer to a bare <c>lepton</c>.</summary>
+    public static IEnumerable<string> Basics(Command root)
+    {
+        var longest = CommandGuide.Basics.Max(basic => basic.Example.Length);
+        return
+        [
+            root.Description!,
+            "",
+            .. CommandGuide.Basics.Select(basic => $"  lepton {basic.Example.PadRight(longest)}  {basic.Purpose}"),
+            "",
+            "Run 'lepton --help' for all commands, and 'lepton COMMAND --help' for one.",
+        ];
+    }
+
     private List<string> Overview(Command root)
     {
         List<string> lines = [root.Description!, "", "Usage:", "  lepton COMMAND [options]", "", "Commands:"];

@@ -24,6 +24,14 @@ internal sealed class Grid(params string[] columns)
         return grid;
     }
 
+    public Grid Without(string column)
+    {
+        var at = Array.IndexOf(columns, column);
+        var grid = new Grid([.. columns[..at], .. columns[(at + 1)..]]) { Spare = Spare };
+        foreach (var row in _rows) grid.Add([.. row[..at], .. row[(at + 1)..]]);
+        return grid;
+    }
+
     /// <summary>A row; null shows as a dash.</summary>
     public Grid Add(params string?[] cells)
     {

@@ -28,25 +28,6 @@ internal static class Grids
         return grid.WithUsers(tasks.Select(task => task.User));
     }
 
-    public static Grid Of(IEnumerable<JobSummary> jobs, bool wide, DateTimeOffset now)
-    {
-        string[] progress = jobs.Any(job => job.Progress is not null) ? ["PROGRESS", "RATE", "LEFT"] : [];
-        string[] more = wide ? ["DURATION", "PRIORITY", "SUBMITTED"] : [];
-        var grid = new Grid(["ID", "NAME", "STATE", "TASKS", "AGE", .. more, .. progress])
-        {
-            Spare = wide || progress.Length == 0 ? [] : ["TASKS", "RATE"],
-        };
-        foreach (var j in jobs)
-        {
-            string?[] cells = [j.Id, j.Name, j.State, j.Tasks.ToString("N0", CultureInfo.InvariantCulture), Words.Span(now - j.SubmittedAt)];
-            if (wide) cells = [.. cells, j.EndedAt is { } end ? Words.Span(end - j.SubmittedAt) : null, $"{j.Priority}", Time(j.SubmittedAt)];
-            if (progress.Length > 0) cells = [.. cells, .. ProgressWords.Cells(j.Progress, now)];
-            grid.Add(cells);
-        }
-
-        return grid.WithUsers(jobs.Select(job => job.User));
-    }
-
     public static Grid Of(IEnumerable<JobGroup> groups)
     {
         var all = groups.ToList();
@@ -197,7 +178,7 @@ internal static class Grids
 
     private static string? Ran(DateTimeOffset? from, DateTimeOffset? to, DateTimeOffset now) => from is { } start ? Words.Span((to ?? now) - start) : null;
 
-    private static string Time(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string Time(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>The region has its own column.</summary>
     private static string? NodeName(string? node) => node?[(node.IndexOf('/', StringComparison.Ordinal) + 1)..];

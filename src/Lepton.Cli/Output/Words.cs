@@ -76,9 +76,10 @@ internal static class Words
     /// <summary>By model: <c>5 of 8 H100 free, 1 unhealthy</c>; what is emulated says so.</summary>
     public static string Pools(IEnumerable<DevicePoolDetail> pools)
     {
-        var said = pools.Select(p => string.Create(
-            CultureInfo.InvariantCulture,
-            $"{p.Free} of {p.Total} {p.Model}{(p.MigProfile is { } profile ? $" {profile}" : "")} free{(p.Unhealthy > 0 ? $", {p.Unhealthy} unhealthy" : "")}{(p.Emulated ? " (emulated)" : "")}")).ToList();
+        var said = pools.Select(p =>
+            $"{p.Free} of {p.Total} {p.Model}{(p.MigProfile is { } profile ? $" {profile}" : "")} free"
+            + (p.Reserved > 0 ? $", {p.Reserved} reserved" : "") + (p.Unhealthy > 0 ? $", {p.Unhealthy} unhealthy" : "")
+            + (p.Emulated ? " (emulated)" : "")).ToList();
         return said.Count == 0 ? "-" : string.Join("; ", said);
     }
 

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Lepton.Cli.Running;
 
 /// <summary>Which files and folders of this folder a command names: they have to be where it runs.</summary>
@@ -31,6 +33,20 @@ internal static class NamedPaths
         }
 
         return found;
+    }
+
+    /// <summary>Writes the paths in a word as Linux needs them, if they were typed as on Windows.</summary>
+    /// <remarks>Such a path exists in the folder or begins with <c>.\</c>. Other backslashes stay.</remarks>
+    public static string WithSlashes(string word, string folder)
+    {
+        var value = word.IndexOf('=', StringComparison.Ordinal) + 1;
+        return IsPath(word[value..])
+            ? word[..value] + word[value..].Replace('\\', '/')
+            : Regex.Replace(
+                word, @"[^\s'""`;|&()<>=,:]+", part => IsPath(part.Value) ? part.Value.Replace('\\', '/') : part.Value);
+
+        bool IsPath(string text) => text.Contains('\\', StringComparison.Ordinal)
+            && (InFolder(text.Replace('\\', '/'), folder) is not null || Regex.IsMatch(text, @"^\.\\[\w.\\-]{2,}\z"));
     }
 
     /// <summary><c>python -m tools.train</c> names a file or a folder of its package.</summary>

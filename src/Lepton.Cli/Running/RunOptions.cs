@@ -52,7 +52,7 @@ internal sealed class RunOptions
     private readonly Option<string?> _image = Text("--image", "Container image to run in.", "IMAGE");
     private readonly Option<string?> _workdir = Text("--workdir", "Absolute folder to run in.", "DIR");
     private readonly Option<string[]> _outputs =
-        Several("--outputs", "Files below LEPTON_OUTPUT_DIR to keep: a name or a pattern.", "PATTERN");
+        Several("--outputs", "Files below LEPTON_OUTPUT_DIR to keep. Default: all, up to 1 GiB.", "PATTERN");
 
     private readonly Option<string[]> _inputs =
         Several("--input", "An object or prefix to fetch; {NAME} in the command is its path.", "NAME=URI");
@@ -131,7 +131,7 @@ internal sealed class RunOptions
 
     public RunAsked Read(ParseResult parsed) => Read(parsed, parsed.GetValue(_command) ?? []);
 
-    public RunAsked Read(ParseResult parsed, IReadOnlyList<string> program) => new(program)
+    public RunAsked Read(ParseResult parsed, IReadOnlyList<string> program) => new([.. program.Select(ForLinux)])
     {
         Name = parsed.GetValue(_name),
         Gpus = parsed.GetValue(_gpus),
@@ -151,15 +151,21 @@ internal sealed class RunOptions
         Labels = parsed.GetValue(_labels) ?? [],
         Env = parsed.GetValue(_env) ?? [],
         Inputs = parsed.GetValue(_inputs) ?? [],
-        Outputs = parsed.GetValue(_outputs) ?? [],
+        Outputs = [.. (parsed.GetValue(_outputs) ?? []).Select(Slashed)],
         Files = parsed.GetValue(_files),
         NoFiles = parsed.GetValue(_noFiles),
         Array = parsed.GetValue(_array),
         Gang = parsed.GetValue(_gang),
-        Setup = parsed.GetValue(_setupFrom) ?? (parsed.GetValue(_setup) ? SetupDocument.Auto : null),
+        Setup = parsed.GetValue(_setupFrom) is { } file ? Slashed(file)
+            : parsed.GetValue(_setup) ? SetupDocument.Auto : null,
         Grid = parsed.GetValue(_grid) ?? [],
         After = parsed.GetValue(_after) ?? [],
     };
+
+    private static string ForLinux(string word) =>
+        OperatingSystem.IsWindows() ? NamedPaths.WithSlashes(word, Environment.CurrentDirectory) : word;
+
+    private static string Slashed(string path) => path.Replace(Path.DirectorySeparatorChar, '/');
 
     private static Option<string?> Text(string name, string description, string value, params string[] aliases) =>
         new(name, aliases) { Description = description, HelpName = value };

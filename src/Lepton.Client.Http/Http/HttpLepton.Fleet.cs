@@ -57,6 +57,13 @@ public sealed partial class HttpLepton
         return Get(query.ToString(), LeptonJson.Default.CostReport, cancel);
     }
 
+    public Task<FleetTimeline> GetTimelineAsync(
+        DateTimeOffset from, string? owner = null, CancellationToken cancel = default)
+    {
+        var query = new Query("api/v1/timeline").With("since", Text(from)).With("owner", owner);
+        return Get(query.ToString(), LeptonJson.Default.FleetTimeline, cancel);
+    }
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default)
     {

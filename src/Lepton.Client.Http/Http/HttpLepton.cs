@@ -71,6 +71,7 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
         {
             ConnectTimeout = ConnectTimeout,
             ConnectCallback = AnyAddress.Connect,
+            SslOptions = TrustedAuthorities.OfThisProcess(),
             UseProxy = !server.IsLoopback,
             AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.All,

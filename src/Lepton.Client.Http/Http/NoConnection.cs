@@ -5,8 +5,8 @@ namespace Lepton.Client.Http;
 /// <summary>Why no answer came, for whoever has typed the address.</summary>
 internal static class NoConnection
 {
-    /// <summary>The variable that names a file with the authorities that programs on Linux trust.</summary>
-    public const string Authorities = "SSL_CERT_FILE";
+    /// <summary>The variable that names a file with the authorities to trust.</summary>
+    public const string Authorities = TrustedAuthorities.Variable;
 
     /// <param name="server">The address that was asked.</param>
     /// <param name="e">What happened.</param>

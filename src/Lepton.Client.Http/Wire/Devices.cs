@@ -130,7 +130,9 @@ public sealed record DeviceItem
     public decimal? UsdPerHour { get; init; }
 }
 
-/// <summary>Equal devices of a region. A free device is healthy, unallocated, and on a ready node.</summary>
+/// <summary>
+/// Equal devices of a region. A free device is healthy, on a ready node, and neither allocated nor reserved.
+/// </summary>
 public sealed record DevicePoolDetail
 {
     /// <summary>Gpu, Tpu or Fpga.</summary>
@@ -156,6 +158,12 @@ public sealed record DevicePoolDetail
 
     /// <summary>Of these, wholly free.</summary>
     public required int Free { get; init; }
+
+    /// <summary>Of these, unallocated but kept for waiting work. Absent if the region does not say.</summary>
+    public int? Reserved { get; init; }
+
+    /// <summary>How they are used, where reserved ones count as free. Absent if the region does not say.</summary>
+    public DeviceUseCounts? Use { get; init; }
 
     /// <summary>Of these, suspect, draining, lost, recovering, or not yet known to be well.</summary>
     public required int Unhealthy { get; init; }

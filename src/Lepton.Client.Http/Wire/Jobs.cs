@@ -94,6 +94,25 @@ public record JobSummary
 
     /// <summary>The sum over its unfinished groups. Absent: it has ended, or nothing is known.</summary>
     public WorkProgress? Progress { get; init; }
+
+    /// <summary>True if it is active, but none of its tasks is placed. Otherwise absent.</summary>
+    public bool? Waiting { get; init; }
+
+    /// <summary>The regions in which its tasks are placed now. Absent: none.</summary>
+    public ImmutableArray<string>? Regions { get; init; }
+
+    /// <summary>What its placed tasks hold, or else what its largest task or gang requests. Absent: none.</summary>
+    public JobDevices? Devices { get; init; }
+}
+
+/// <summary>The devices of a job.</summary>
+public sealed record JobDevices
+{
+    /// <summary>A share of a device counts as a fraction.</summary>
+    public required double Count { get; init; }
+
+    /// <summary>Empty if any model will do, or if the models are not known yet.</summary>
+    public required ImmutableArray<string> Models { get; init; }
 }
 
 /// <summary>A job with its progress and the spec it was made from.</summary>

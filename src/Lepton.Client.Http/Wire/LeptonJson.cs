@@ -44,6 +44,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(Page<SiloDetail>))]
 [JsonSerializable(typeof(CostReport))]
 [JsonSerializable(typeof(Feedback))]
+[JsonSerializable(typeof(FleetTimeline))]
 [JsonSerializable(typeof(TaskSeries))]
 [JsonSerializable(typeof(TaskCheckpoints))]
 [JsonSerializable(typeof(TaskComparison))]

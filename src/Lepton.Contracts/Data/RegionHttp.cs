@@ -14,6 +14,7 @@ public static class RegionHttp
     {
         Proxy = new DirectLoopback(HttpClient.DefaultProxy),
         ConnectCallback = AnyAddress.Connect,
+        SslOptions = TrustedAuthorities.OfThisProcess(),
     };
 
     public static HttpClient NewClient(TimeSpan timeout) => new(NewHandler()) { Timeout = timeout };

@@ -189,6 +189,9 @@ public sealed record JobItem(
     /// <summary>The names of its steps that are maps.</summary>
     [Id(850)] internal ImmutableArray<string> Maps { get; init; }
 
+    /// <summary>What its largest task or gang requests; null if it needs no device.</summary>
+    [Id(1100)] internal JobPlacement? Request { get; init; }
+
     public SortValue By(ListSort sort) => sort.Key switch
     {
         "submitted" => new SortValue(SubmittedAt),

@@ -156,6 +156,10 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<CostReport> GetCostAsync(CostFilter filter, CancellationToken cancel = default) =>
         List(lepton => lepton.GetCostAsync(filter, cancel), cancel);
 
+    public Task<FleetTimeline> GetTimelineAsync(
+        DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
+        List(lepton => lepton.GetTimelineAsync(from, owner, cancel), cancel);
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
         List(lepton => lepton.GetFeedbackAsync(from, filter, owner, cancel), cancel);

@@ -22,6 +22,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public CostTopic Costs => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources, Pools);
 
+    public TimelineTopic Timeline => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources, Finder);
+
     public EventTopic Events => new(caller, state.Directory, Peers, Own);
 
     public SiloTopic Silos => new(state.Directory, state.Grains, Peers);

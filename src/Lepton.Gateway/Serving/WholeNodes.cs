@@ -15,8 +15,14 @@ internal sealed class WholeNodes(FleetPicture fleet, StartCheck starts)
         if (!job.Spec.Groups.Any(group => group.Template.TakesWholeNode) || job.HasNodeSizes) return;
         var sized = await job.AcceptedBefore() ?? await SizeAll(job, cancel);
         job.Note(sized.Groups.Where(group => group.Template.TakesWholeNode)
-            .Select(group => $"Task {group.Name} takes a whole node: {group.Template.Demand}."));
+            .Select(group => $"Task {group.Name} takes a whole node: {group.Template.Demand}.{Rest(group.Template)}"));
     }
+
+    private static string Rest(TaskTemplate task) =>
+        (task.Demand.DeviceAsks(), task.Constraints) is ([var ask], [.., { Values: [var all] }])
+        && all != $"{ask.Count}"
+            ? $" The node has {all} devices, but a task gets those of one model."
+            : "";
 
     private async Task<JobSpec> SizeAll(Submission job, CancellationToken cancel)
     {
@@ -35,7 +41,9 @@ internal sealed class WholeNodes(FleetPicture fleet, StartCheck starts)
     {
         var group = job.Spec.Groups[index];
         LeptonException? refusal = null;
-        foreach (var task in NodeSize.Filling(group.Template, regions.SelectMany(one => NodeSize.In(one.View!))))
+        var named = group.Template.Regions.OrEmpty();
+        var allowed = regions.Where(one => named.IsEmpty || named.Contains(one.Region));
+        foreach (var task in NodeSize.Filling(group.Template, allowed.SelectMany(one => NodeSize.In(one.View!))))
         {
             var spec = job.Spec with { Groups = job.Spec.Groups.SetItem(index, group with { Template = task }) };
             var all = await starts.AskOutlooks(spec, job.Owner, cancel);

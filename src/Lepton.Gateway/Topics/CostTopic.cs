@@ -67,7 +67,7 @@ internal sealed class CostTopic(
     {
         var all = await sources.Of(owner);
         if (owner is not null && all is [var only]) return await FeedbackOf(only, from, filter, cancel);
-        var (parts, missing) = await OfAll(all, source => FeedbackOf(source, from, filter, cancel));
+        var (parts, missing) = await fleet.OfAll(all, source => FeedbackOf(source, from, filter, cancel));
         var runs = parts.SelectMany(p => p.Points).OrderByDescending(p => p.EndedAt);
         var told = parts.Select(p => p.Starts).OfType<StartFeedback>().ToList();
         var starts = told.SelectMany(s => s.Points).OrderByDescending(s => s.StartedAt);
@@ -95,7 +95,7 @@ internal sealed class CostTopic(
         var all = await sources.Of(filter.Owner);
         if (filter.Owner is not null && all is [var only]) return await CostOf(only, filter, cancel);
         var (parts, missing) = filter.Source is null
-            ? await OfAll(all, source => CostOf(source, filter, cancel))
+            ? await fleet.OfAll(all, source => CostOf(source, filter, cancel))
             : await OfLedgers(all.Select(source => source.Owner), filter, cancel);
         var items = parts.SelectMany(p => p.Items).GroupBy(i => string.Join('\n', i.Key.Values)).Select(CostMap.Sum);
         var sum = CostMap.Report(filter.From, filter.To!.Value, filter.By, items, parts.Any(p => p.Truncated), missing);
@@ -109,7 +109,7 @@ internal sealed class CostTopic(
         IEnumerable<RegionId> owners, CostFilter filter, CancellationToken cancel)
     {
         var members = directory.RegionIds().ToList();
-        var (parts, missing) = await OfAll(members.ConvertAll(LedgerOf), source => CostOf(source, filter, cancel));
+        var (parts, missing) = await fleet.OfAll(members.ConvertAll(LedgerOf), one => CostOf(one, filter, cancel));
         var silent = (missing ?? []).ToDictionary(region => new RegionId(region.Region));
         var answering = members.Except(silent.Keys).ToList();
         foreach (var home in owners.Except(answering))
@@ -223,27 +223,4 @@ internal sealed class CostTopic(
         Terms = FilterText.Terms(filter, SpentQuery.TermKeys),
         Team = caller.ShownTeam(),
     };
-
-    /// <summary>Asks all regions, and fails only if none answers.</summary>
-    private async Task<(List<T> Parts, ImmutableArray<MissingRegion>? Missing)> OfAll<T>(
-        IReadOnlyList<ListSource> all, Func<ListSource, Task<T>> ask)
-        where T : class
-    {
-        var failures = new List<(RegionId Region, LeptonException Why)>();
-        var answers = await Task.WhenAll(all.Select(async source =>
-        {
-            try
-            {
-                return await ask(source);
-            }
-            catch (LeptonException e) when (ProblemCodes.IsTransient(e.Code))
-            {
-                lock (failures) failures.Add((source.Name, e));
-                return null;
-            }
-        }));
-        var parts = answers.OfType<T>().ToList();
-        if (parts.Count == 0) throw failures[0].Why;
-        return (parts, failures.Count == 0 ? null : [.. failures.Select(f => fleet.Missing(f.Region, f.Why.Message))]);
-    }
 }

@@ -53,11 +53,12 @@ internal sealed class JobListTopic(
         var page = await ownGrains.Read(g => g.GetGrain<IQueryGrain>(0).Jobs(query), filter.Cursor);
         var live = page.Items.Where(j => j.EndedAt is null).ToList();
         var items = Task.WhenAll(live.Select(j => asker.ItemsOf(j.Job, j.Maps.OrEmpty(), cancel)));
-        var progress = await asker.ProgressOf(live.Select(j => j.Job), cancel);
-        foreach (var (job, map) in live.Zip(await items).Where(one => one.Second is not null)) progress[job.Job] = map;
+        var told = await asker.LiveOf(live.Select(j => j.Job), cancel);
+        var lives = live.Zip(await items, (j, map) => (j.Job, told.GetValueOrDefault(j.Job).WithItems(map)))
+            .ToDictionary();
         return new Page<JobSummary>
         {
-            Items = [.. page.Items.Select(j => WireMap.Of(j) with { Progress = progress.GetValueOrDefault(j.Job) })],
+            Items = [.. page.Items.Select(j => WireMap.Of(j).With(lives.GetValueOrDefault(j.Job)))],
             NextCursor = page.NextCursor,
             Total = page.Total,
             Truncated = page.Items.Length < page.Total,

@@ -27,10 +27,9 @@ internal sealed class JobTopic(
                 ? await asker.Try<Overlays>(Address.Of(job.Owner), new AskOverlay([new TaskId(job, 0)]), cancel)
                 : null;
             var holder = await asker.HolderOf(job);
-            return Shown(known).WithSizes(known, live?.Sizes ?? []) with
+            return Shown(known).WithSizes(known, live?.Sizes ?? []).With(await asker.LiveOf(known, cancel)) with
             {
                 HeldBy = holder == job.Owner ? null : holder.Value,
-                Progress = await asker.ProgressOf(known, cancel),
             };
         }
         catch (LeptonException e) when (lastKnown.LastOf(job, e) is { } last)
@@ -51,7 +50,7 @@ internal sealed class JobTopic(
 
         var counts = await ownGrains.Read(g => g.GetGrain<ITaskIndexGrain>(0).Count(job.Job))
             ?? throw LeptonException.Of(ProblemCodes.NotFound, $"Job {job.Job} is gone: its record is past retention.");
-        var left = await asker.ProgressOf(job, cancel) is { TotalSteps: not null, EstimatedEnd: { } end }
+        var left = (await asker.LiveOf(job, cancel))?.Progress is { TotalSteps: not null, EstimatedEnd: { } end }
             ? TimeSpan.FromTicks(Math.Max(0, (end - time.GetUtcNow()).Ticks))
             : counts.Left;
         return new JobProgress

@@ -13,7 +13,7 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
     private const byte NotKnown = 255;
 
     private readonly Dictionary<NodeId, Seen> _nodes = [];
-    private readonly Dictionary<string, int> _uses = [];
+    private readonly PoolTally _tally = new();
     private readonly SortedDictionary<NodeId, NodeView> _inRepair = [];
 
     /// <summary>The nodes with a quiet device that does not count as idle yet.</summary>
@@ -85,10 +85,10 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         // Of single nodes, a region's line tells only the repairs.
         var view = new RegionView(summary, [.. _inRepair.Values], [])
         {
-            StoreTrouble = pulse.Trouble, Activity = default, PlainJobs = pulse.PlainJobs,
+            StoreTrouble = pulse.Trouble, Activity = default, PlainJobs = pulse.PlainJobs, PoolCounts = _tally.Pools,
         };
         var answer = new FleetPicture.RegionAnswer(region, view, null, summary, pulse.At);
-        var detail = WireMap.Of(answer, self, pulse.At) with { Server = server.ToString(), Use = DeviceMap.Of(_uses) };
+        var detail = WireMap.Of(answer, self, pulse.At) with { Server = server.ToString() };
         var told = JsonSerializer.SerializeToUtf8Bytes(detail with { AsOf = null }, LeptonJson.Default.RegionDetail);
         if (told.AsSpan().SequenceEqual(_regionTold)) return null;
         _regionTold = told;
@@ -101,16 +101,15 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         return node with { Devices = [.. node.Devices.Select(d => d with { Figures = null })] };
     }
 
-    /// <summary>A GPU that is split counts by its parts.</summary>
-    private static (string Use, bool Counts)[] Uses(Seen seen, DateTimeOffset now) =>
+    private static (Device Device, Occupancy Use)[] Uses(Seen seen, DateTimeOffset now) =>
     [
         .. seen.View!.Devices.OrEmpty()
-            .Select(d => (DeviceMap.UseOf(seen.View, d, ActivityOf(seen.Activity, d), now), !d.Device.MigMode)),
+            .Select(d => (d.Device, DeviceCounts.Of(seen.View, d, ActivityOf(seen.Activity, d), now))),
     ];
 
-    private void Count((string Use, bool Counts)[]? uses, int sign)
+    private void Count((Device Device, Occupancy Use)[]? uses, int sign)
     {
-        foreach (var (use, counts) in uses ?? []) _uses[use] = _uses.GetValueOrDefault(use) + (counts ? sign : 0);
+        foreach (var (device, use) in uses ?? []) _tally.Add(device, use, sign);
     }
 
     private static DeviceActivity? ActivityOf(NodeActivity? node, DeviceView device)
@@ -156,5 +155,5 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
 
     /// <param name="Uses">How its devices are used, as it was told.</param>
     private sealed record Seen(
-        NodeView? View = null, NodeActivity? Activity = null, (string Use, bool Counts)[]? Uses = null);
+        NodeView? View = null, NodeActivity? Activity = null, (Device Device, Occupancy Use)[]? Uses = null);
 }

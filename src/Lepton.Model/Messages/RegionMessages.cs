@@ -327,6 +327,9 @@ public sealed record Overlays([property: Id(0)] ImmutableArray<Overlay> Items) :
 
     /// <summary>The progress of the job of each task, in the order of the question.</summary>
     [Id(310)] internal ImmutableArray<ProgressView?> Jobs { get; init; }
+
+    /// <summary>Where these jobs run; null for one that has no placed task. Unset up to 0.4.0.</summary>
+    [Id(1100)] internal ImmutableArray<JobPlacement?> Placements { get; init; }
 }
 
 /// <summary>To a region: what do you see. Replies <see cref="RegionView"/>.</summary>
@@ -498,6 +501,12 @@ public sealed record RegionView(
 
     /// <summary>A brief view has this instead of <see cref="Activity"/>.</summary>
     [Id(141)] internal DeviceCounts? DeviceCounts { get; init; }
+
+    /// <summary>The same for each pool of devices; unset up to 0.4.0.</summary>
+    [Id(1100)] internal ImmutableArray<PoolCounts> PoolCounts { get; init; }
+
+    /// <summary>The nodes that are kept for waiting work; unset up to 0.4.0.</summary>
+    [Id(1101)] internal ImmutableArray<HoldView> Holds { get; init; }
 
     /// <summary>See <see cref="RegionRow.EvacuationNumber"/>; null: its version stores no evacuation.</summary>
     [Id(260)] internal long? EvacuationNumber { get; init; }

@@ -11,11 +11,13 @@ internal static class BriefView
             .Where(node => node.Taints.IsDefaultOrEmpty && !IsHeldUp(node))
             .DistinctBy(node => (node.Total, node.IsSpot, node.Devices.OrEmpty().FirstOrDefault()?.Device.Model))
             .Take(RegionSize.Small);
+        var pools = whole.Activity.IsDefault ? default : PoolCounts.Of(whole, now);
         return whole with
         {
             IsBrief = true,
             Nodes = [.. samples, .. whole.Nodes.Where(IsHeldUp)],
-            DeviceCounts = whole.Activity.IsDefault ? null : DeviceCounts.Of(whole, now),
+            DeviceCounts = pools.IsDefault ? null : DeviceCounts.Of(pools),
+            PoolCounts = pools,
             Activity = default,
             WithoutAgent = default,
         };

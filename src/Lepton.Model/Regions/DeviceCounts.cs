@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orleans;
 
 namespace Lepton.Model;
@@ -21,28 +22,20 @@ internal sealed record DeviceCounts(
     [property: Id(3)] int Free,
     [property: Id(4)] int Broken)
 {
-    public static DeviceCounts Of(RegionView region, DateTimeOffset now)
-    {
-        var activity = region.Activity.OrEmpty().ToDictionary(node => node.Node, node => node.Devices);
-        var counts = new int[Enum.GetValues<Occupancy>().Length];
-        foreach (var node in region.Nodes)
-        {
-            var reported = activity.GetValueOrDefault(node.Node, []);
-            foreach (var device in node.Devices.OrEmpty().Where(device => !device.Device.MigMode))
-            {
-                counts[(int)Of(node, device, reported.FirstOrDefault(one => one.Uuid == device.Device.Uuid), now)]++;
-            }
-        }
+    /// <param name="counts">Is indexed by <see cref="Occupancy"/>.</param>
+    public static DeviceCounts Of(int[] counts) => new(
+        counts[(int)Occupancy.Computing],
+        counts[(int)Occupancy.Held],
+        counts[(int)Occupancy.Idle],
+        counts[(int)Occupancy.Free],
+        counts[(int)Occupancy.Broken]);
 
-        return new(
-            Count(Occupancy.Computing),
-            Count(Occupancy.Held),
-            Count(Occupancy.Idle),
-            Count(Occupancy.Free),
-            Count(Occupancy.Broken));
-
-        int Count(Occupancy use) => counts[(int)use];
-    }
+    public static DeviceCounts Of(ImmutableArray<PoolCounts> pools) => new(
+        pools.Sum(pool => pool.Counts.Computing),
+        pools.Sum(pool => pool.Counts.Held),
+        pools.Sum(pool => pool.Counts.Idle),
+        pools.Sum(pool => pool.Counts.Free),
+        pools.Sum(pool => pool.Counts.Broken));
 
     public static Occupancy Of(NodeView node, DeviceView device, DeviceActivity? activity, DateTimeOffset now) =>
         node.Phase == NodePhase.Lost || device.State.Phase != DevicePhase.Healthy ? Occupancy.Broken

@@ -95,6 +95,12 @@ public sealed record RegionSummary(
 
     /// <summary>Null from a region of 0.3.0.</summary>
     [Id(830)] internal QueueLoad? Load { get; init; }
+
+    /// <summary>What its nodes have granted. Null up to 0.4.0.</summary>
+    [Id(1100)] internal Capacity? Allocated { get; init; }
+
+    /// <summary>Its devices for people, set only in a view. <see cref="Devices"/> withholds whole nodes.</summary>
+    [Id(1101)] internal ImmutableArray<DevicePool> ShownDevices { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>
@@ -133,6 +139,9 @@ public sealed record DevicePool(
 
     /// <summary>No task gets a fraction of any of them.</summary>
     [Id(17)] internal bool IsWholeOnly { get; init; }
+
+    /// <summary>Unallocated devices that are kept for waiting work. They do not count as free.</summary>
+    [Id(1100)] internal int Reserved { get; init; }
 }
 
 /// <summary>Taints with <see cref="TaintEffect.NoSchedule"/> that some node of a region has together, sorted.</summary>

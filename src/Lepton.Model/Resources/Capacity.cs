@@ -15,5 +15,8 @@ public readonly record struct Capacity([property: Id(0)] long MilliCpu, [propert
     public static Capacity operator -(Capacity a, Capacity b) => new(a.MilliCpu - b.MilliCpu, a.MemoryBytes - b.MemoryBytes);
 
     public override string ToString() =>
-        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{MilliCpu / 1000.0:0.###} cpus, {MemoryBytes / 1048576.0:0.#} MiB");
+        FormattableString.Invariant($"{Cpus(MilliCpu)}, {MemoryBytes / 1048576.0:0.#} MiB");
+
+    internal static string Cpus(long milliCpu) =>
+        FormattableString.Invariant($"{milliCpu / 1000.0:0.###} {(milliCpu == 1000 ? "cpu" : "cpus")}");
 }

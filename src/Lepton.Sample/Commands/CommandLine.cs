@@ -16,13 +16,14 @@ internal static class CommandLine
           pick  --models <folder or model.zip> ... [--out <folder>]
           deal  --input <pod list.csv.gz> --out <folder>
           serve --model <best.zip> --input <shard.csv.gz> --port <n>
+          hello --port <n>
           digits prepare  --input <digits.csv.gz>
           digits train    --input <split.csv> --hidden <n> [--epochs <n>] [--pause-while-locked <file>]
           digits baseline --input <split.csv>
           digits evaluate --input <split.csv> --models <folder>
         """;
 
-    private const string Names = "'digits', 'train', 'pick', 'deal' or 'serve'";
+    private const string Names = "'digits', 'train', 'pick', 'deal', 'serve' or 'hello'";
 
     public static int Run(string[] args, TextWriter output, TextWriter error)
     {
@@ -37,6 +38,7 @@ internal static class CommandLine
                 case "pick": PickCommand.Run(rest, task, output); return Succeeded;
                 case "deal": DealCommand.Run(rest, output); return Succeeded;
                 case "serve": ServeCommand.Run(rest, output); return Succeeded;
+                case "hello": HelloCommand.Run(rest, task.TaskId); return Succeeded;
                 case "help" or "--help" or "-h": output.WriteLine(Usage); return Succeeded;
                 case null: throw new UsageException($"No command was given. Use {Names}.");
                 case var other:

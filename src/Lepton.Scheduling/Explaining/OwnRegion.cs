@@ -177,7 +177,7 @@ internal static class OwnRegion
         {
             nameof(Placement.Filters.EnoughCpu) => string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
-                $"asked {shape.Demand.Capacity.MilliCpu / 1000.0:0.###} cpus, most free {ready.Select(f => f.MilliCpu).DefaultIfEmpty().Max() / 1000.0:0.###}"),
+                $"asked {Capacity.Cpus(shape.Demand.Capacity.MilliCpu)}, most free {ready.Select(f => f.MilliCpu).DefaultIfEmpty().Max() / 1000.0:0.###}"),
             nameof(Placement.Filters.EnoughMemory) => string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
                 $"asked {shape.Demand.Capacity.MemoryBytes / 1048576.0:0.#} MiB, most free {ready.Select(f => f.MemoryBytes).DefaultIfEmpty().Max() / 1048576.0:0.#}"),

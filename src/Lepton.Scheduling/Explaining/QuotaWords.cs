@@ -89,7 +89,7 @@ internal static class QuotaWords
     public static string Amount(QueueDesk desk, int kind, long amount) => kind switch
     {
         ResourceKinds.Memory => string.Create(CultureInfo.InvariantCulture, $"{amount / 1073741824.0:0.##} GiB"),
-        ResourceKinds.Cpu => string.Create(CultureInfo.InvariantCulture, $"{amount / 1000.0:0.###} cpus"),
+        ResourceKinds.Cpu => Capacity.Cpus(amount),
         _ => string.Create(CultureInfo.InvariantCulture, $"{amount / 1000.0:0.###} {desk.Kinds.NameOf(kind)}"),
     };
 

@@ -53,6 +53,22 @@ public sealed class ShellCompletionTests
         Assert.Equal(whole, output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
+    [Fact]
+    public async Task PowerShell_completes_commands_options_values_and_paths()
+    {
+        Assert.SkipUnless(IsInstalled("pwsh"), "There is no pwsh in the PATH. infra/test.sh --all installs one.");
+        using var folder = await Scripts("powershell");
+        const string Script = """
+            Get-Content lepton.powershell | Out-String | Invoke-Expression
+            foreach ($words in 'expl', 'config use', 'tasks --lim', 'tasks -o ya', 'submit my-tr') {
+              (TabExpansion2 "lepton $words" "lepton $words".Length).CompletionMatches.CompletionText -join ' '
+            }
+            """;
+        var (output, error) = await Run(
+            folder, "env", "POWERSHELL_TELEMETRY_OPTOUT=1", "POWERSHELL_UPDATECHECK=Off", "pwsh", "-nop", "-c", Script);
+        Assert.Equal(("explain\nuse-context\n--limit\nyaml\n./my-train.yaml\n", ""), (output, error));
+    }
+
     private static async Task<SpecOnDisk> Scripts(string shell)
     {
         var folder = CliRun.Spec("kind: Task", "my-train.yaml");

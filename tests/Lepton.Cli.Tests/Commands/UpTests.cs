@@ -66,6 +66,16 @@ public sealed class UpTests
     }
 
     [Fact]
+    public async Task The_demo_has_its_own_nodes()
+    {
+        Assert.Equal(["--demo", "--port", "9000"], (await Up("--demo", "--port", "9000")).Arguments.Take(3));
+
+        var run = await CliRun.Of("up", "--demo", "--nodes", "9");
+        Assert.Equal(2, run.Exit);
+        Assert.Contains("takes no --nodes", run.Err, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Names_further_regions_by_number() =>
         Assert.Equal(["us-east", "eu-west", "ap-south", "region-4", "region-5"], RegionNames.Of("5"));
 

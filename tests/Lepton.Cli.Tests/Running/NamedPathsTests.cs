@@ -31,4 +31,12 @@ public sealed class NamedPathsTests : IDisposable
     [InlineData("cat|../outside|/etc/passwd|--train.py", "")]
     public void Finds_what_a_command_names(string command, string names) =>
         Assert.Equal(names, string.Join(' ', NamedPaths.Of(command.Split('|'), _folder.FullName)));
+
+    [Theory]
+    [InlineData(@".\src\tools\fit.py", "./src/tools/fit.py")]
+    [InlineData(@"--config=conf\a b.yaml", "--config=conf/a b.yaml")]
+    [InlineData(@"python src\tools\fit.py >.\new\log.txt", "python src/tools/fit.py >./new/log.txt")]
+    [InlineData(@"printf 'a\nb' | grep '\d+\.py'", @"printf 'a\nb' | grep '\d+\.py'")]
+    public void Only_paths_lose_their_backslashes(string typed, string sent) =>
+        Assert.Equal(sent, NamedPaths.WithSlashes(typed, _folder.FullName));
 }

@@ -4,6 +4,7 @@ import { at, axe, look, many, saysHtml, sweep } from "./browser.mjs";
 const pages = {
   "/": "Regions",
   "/topology?node=us-east/n01": "Node details",
+  "/timeline": "Attempts by node",
   "/submit": "Dry run",
   "/jobs": "Jobs",
   [`/jobs/${saysHtml}`]: "Progress",

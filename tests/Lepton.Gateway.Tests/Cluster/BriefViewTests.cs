@@ -26,10 +26,11 @@ public sealed class BriefViewTests
         Assert.Equal(["n0", "n900", "n7"], brief.Nodes.Select(node => node.Node.Name));
         Assert.Equal(
             new DeviceUseCounts { Computing = 0, Held = 100, Idle = 0, Free = 899, Broken = 1 },
-            DeviceMap.UseOf(brief, s_now));
-        Assert.Equal(DeviceMap.UseOf(whole, s_now), DeviceMap.UseOf(brief, s_now));
+            DeviceMap.Of(brief.DeviceCounts));
+        Assert.Equal<PoolCounts>(DeviceMap.CountsOf(whole, s_now), DeviceMap.CountsOf(brief, s_now));
+        Assert.Equal([900, 100], brief.PoolCounts.Select(pool => pool.Counts).Select(n => n.Held + n.Free + n.Broken));
         Assert.Equal(RepairMap.Notice(whole), RepairMap.Notice(brief));
-        Assert.Null(DeviceMap.UseOf(BriefView.Of(whole with { Activity = default }, s_now), s_now));
+        Assert.True(DeviceMap.CountsOf(BriefView.Of(whole with { Activity = default }, s_now), s_now).IsDefault);
     }
 
     private static RegionView Region(int nodes) =>

@@ -20,8 +20,8 @@ public sealed class AdviceTests
     [Fact]
     public void Names_less_cpu_and_memory_by_the_node_that_comes_nearest()
     {
-        Assert.Contains("ask for 1 cpus instead of 2: it starts on us-east/n1 now", Next(Busy(), Some.Template(2000)));
-        Assert.Contains("ask for 1 cpus instead of 2 and 3996 MiB of memory instead of 5000 MiB: it starts on us-east/n1 now", Next(Busy(), Some.Template() with { Demand = new Demand(Some.Cpus(2000, 5000)) }));
+        Assert.Contains("ask for 1 cpu instead of 2: it starts on us-east/n1 now", Next(Busy(), Some.Template(2000)));
+        Assert.Contains("ask for 1 cpu instead of 2 and 3996 MiB of memory instead of 5000 MiB: it starts on us-east/n1 now", Next(Busy(), Some.Template() with { Demand = new Demand(Some.Cpus(2000, 5000)) }));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class AdviceTests
         var best = Enumerable.Range(1, asked - 1).Where(Starts).DefaultIfEmpty(0).Max();
         var told = Next(Fresh(), Some.Template(asked * 1000)).FirstOrDefault(n => n.StartsWith("ask for ", StringComparison.Ordinal) && n.Contains("instead of", StringComparison.Ordinal));
         if (best == 0) Assert.Null(told);
-        else Assert.StartsWith($"ask for {best} cpus instead of {asked}:", told, StringComparison.Ordinal);
+        else Assert.StartsWith($"ask for {Capacity.Cpus((long)best * 1000)} instead of {asked}:", told);
     }, iter: 200);
 
     /// <summary>A node of 4 cores of which a task of priority 10 has 3.</summary>

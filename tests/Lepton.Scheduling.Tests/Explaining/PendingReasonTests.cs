@@ -88,7 +88,7 @@ public sealed class PendingReasonTests
     {
         var region = Region(Some.Template(3000) with { Regions = [Some.East] }, tasks: 2);
 
-        Says(region.Explain(Some.Task(1)), PendingReason.InsufficientCapacity, "3 cpus", "1 cpus");
+        Says(region.Explain(Some.Task(1)), PendingReason.InsufficientCapacity, "3 cpus", "1 cpu");
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class PendingReasonTests
     {
         var region = Region(Some.Template(3000) with { Regions = [Some.East] }, tasks: 4, Some.N1, Some.N2, new NodeId(Some.East, "n3"));
 
-        Says(region.Explain(Some.Task(3)), PendingReason.Fragmented, "have 3 cpus", "free together", "1 cpus");
+        Says(region.Explain(Some.Task(3)), PendingReason.Fragmented, "have 3 cpus", "free together", "1 cpu");
     }
 
     [Fact]

@@ -89,7 +89,7 @@ public sealed class TeamRunTests(SignedInFleet fleet) : IClassFixture<SignedInFl
         ($"tasks/{job}/0/metrics", Metric), ($"tasks/{job}/metrics", Metric),
         ("compare", Metric), ("compare?format=csv", Metric), ("events", Name),
         ("cost", "vision"), ("cost?by=job", job), ("cost?by=name&format=csv", Name),
-        ("cost?by=name&filter=team:vision", Name),
+        ("cost?by=name&filter=team:vision", Name), ("timeline", Name), ("timeline?since=10m", job),
     ];
 
     private static (string Path, string Trace)[] Afterwards(string job) =>

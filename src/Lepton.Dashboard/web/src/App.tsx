@@ -21,6 +21,7 @@ import { Silos } from "./pages/Silos";
 import { TaskPage } from "./pages/TaskPage";
 import { Tasks } from "./pages/Tasks";
 import { Topology } from "./pages/Topology";
+import { TimelinePage } from "./timeline/TimelinePage";
 
 /** The editor is heavy, so it comes only to those who write. */
 const Submit = lazy(() => import("./pages/Submit"));
@@ -32,6 +33,8 @@ function pageOf(path: string) {
   switch (place) {
     case "topology":
       return { title: "Topology", page: <Topology /> };
+    case "timeline":
+      return { title: "Timeline", page: <TimelinePage /> };
     case "pools":
       return { title: "Pools", page: <Pools /> };
     case "submit":

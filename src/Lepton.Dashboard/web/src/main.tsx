@@ -8,6 +8,7 @@ import "./style/parts.css";
 import "./style/pages.css";
 import "./style/compare.css";
 import "./style/training.css";
+import "./style/timeline.css";
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>

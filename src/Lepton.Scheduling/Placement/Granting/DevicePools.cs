@@ -9,8 +9,10 @@ internal static class DevicePools
     /// <summary>Pools a summary names at most; the largest stay.</summary>
     private const int Limit = 64;
 
+    /// <param name="reserved">Set for the pools that people see, in which these devices are not free.</param>
     /// <remarks>Cost: O(devices).</remarks>
-    public static ImmutableArray<DevicePool> Of(IEnumerable<NodeEntry> nodes, bool heldIsFree = true)
+    public static ImmutableArray<DevicePool> Of(
+        IEnumerable<NodeEntry> nodes, bool heldIsFree = true, HashSet<DeviceEntry>? reserved = null)
     {
         Dictionary<(DeviceKind, string, string?, long, ComputeCapability?, bool), DevicePool>? pools = null;
         foreach (var node in nodes)
@@ -26,14 +28,15 @@ internal static class DevicePools
                     pool = new DevicePool(d.Kind, d.Model, d.MemoryBytes, group.MigProfile, d.ComputeCapability, d.Emulated, 0, 0, 0, 0, 0, 0, 0, 0, null, IsolationAbilities.None);
                 }
 
-                pools[key] = Add(pool, node, group, heldIsFree);
+                pools[key] = Add(pool, node, group, heldIsFree, reserved);
             }
         }
 
         return pools is null ? [] : [.. pools.Values.OrderByDescending(p => p.Total).ThenBy(p => p.Model, StringComparer.Ordinal).ThenBy(p => p.MigProfile, StringComparer.Ordinal).ThenBy(p => p.MemoryBytes).Take(Limit)];
     }
 
-    private static DevicePool Add(DevicePool pool, NodeEntry node, DeviceGroup group, bool heldIsFree)
+    private static DevicePool Add(
+        DevicePool pool, NodeEntry node, DeviceGroup group, bool heldIsFree, HashSet<DeviceEntry>? reserved)
     {
         var spec = node.Spec!;
         var unhealthy = 0;
@@ -53,20 +56,30 @@ internal static class DevicePools
             Isolation = pool.Isolation | spec.Isolation,
         };
         if (node.Phase != NodePhase.Ready || (node.IsReserved && !heldIsFree)) return pool;
-        var (whole, milli, share) = (0, 0L, 0);
+        var (whole, milli, share, kept) = (0, 0L, 0, 0);
         foreach (var device in group.Devices)
         {
+            if (reserved?.Contains(device) == true)
+            {
+                kept++;
+                continue;
+            }
+
             if (device.IsFreeWhole) whole++;
             milli += device.FreeMilli;
             if (!group.Looks.IsWholeOnly) share = Math.Max(share, device.FreeMilli);
         }
 
+        // People ask what would start now, and every task needs some cpu and memory too.
+        var usable = reserved is null || node.Free is { MilliCpu: > 0, MemoryBytes: > 0 } ? whole : 0;
+        var island = DeviceFit.MostOnOneIsland(group, freeOnly: true);
         return pool with
         {
+            Reserved = pool.Reserved + kept,
             FreeWhole = pool.FreeWhole + whole,
             FreeMilli = pool.FreeMilli + milli,
-            MostFreeOnNode = Math.Max(pool.MostFreeOnNode, whole),
-            LargestFreeIsland = Math.Max(pool.LargestFreeIsland, DeviceFit.MostOnOneIsland(group, freeOnly: true)),
+            MostFreeOnNode = Math.Max(pool.MostFreeOnNode, usable),
+            LargestFreeIsland = Math.Max(pool.LargestFreeIsland, Math.Min(island, usable)),
             LargestFreeShare = Math.Max(pool.LargestFreeShare, share),
         };
     }

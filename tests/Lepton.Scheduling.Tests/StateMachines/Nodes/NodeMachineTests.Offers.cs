@@ -55,7 +55,7 @@ public sealed partial class NodeMachineTests
         var refused = Assert.IsType<Refused>(node.Ask(Offer(index: 4)));
 
         Assert.Equal(RefusalCode.DoesNotFit, refused.Code);
-        Assert.Equal("Task us-east.job1/4 asks 1 cpus, 100 MiB; node us-east/n1 has 0 cpus, 3696 MiB free of 4 cpus, 4096 MiB.", refused.Text);
+        Assert.Equal("Task us-east.job1/4 asks 1 cpu, 100 MiB; node us-east/n1 has 0 cpus, 3696 MiB free of 4 cpus, 4096 MiB.", refused.Text);
         Assert.Equal(RefusalCode.NeverFits, CodeOf(node.Ask(Offer(index: 5, milli: 4001))));
         Assert.Equal(RefusalCode.Invalid, CodeOf(node.Ask(Offer(index: 6, milli: -1))));
     }

@@ -37,7 +37,7 @@ public sealed class RegionFencesTests
         region.Answer<FenceNode>(new NodeFenced([new Held(Some.Attempt(1, 1), Some.Cpus(1000))]));
 
         Assert.Empty(region.Dispatches());       // the queue's one core is taken
-        Assert.Contains("holds 1 cpus of its 1 cpus", region.Explain(Some.Task()).Evidence, StringComparison.Ordinal);
+        Assert.Contains("holds 1 cpu of its 1 cpu", region.Explain(Some.Task()).Evidence, StringComparison.Ordinal);
 
         region.Ask(new TaskSettled(Some.Task(1)));
         Assert.Equal([0], region.Dispatches().Select(d => d.Run.Task.Index));

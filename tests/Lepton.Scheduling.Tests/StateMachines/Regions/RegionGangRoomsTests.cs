@@ -73,7 +73,7 @@ public sealed class RegionGangRoomsTests
         Assert.Equal(3, RegionLife.Stops(region).Count);
         var waits = region.Explain(new TaskId(Gang, 2));
         Assert.Equal(PendingReason.WaitingForVictims, waits.Reason);
-        Assert.Contains("3 tasks of us-east/n1, us-east/n2 free capacity for the 3 members of its gang", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains("3 tasks on us-east/n1, us-east/n2 stop for the 3 members of its gang", waits.Evidence, StringComparison.Ordinal);
 
         var whole = RegionHarness.Confirmed(Alone).WithNodes(Some.N1, Some.N2);
         whole.Ask(Ready(Long, 10, 2, 2000));

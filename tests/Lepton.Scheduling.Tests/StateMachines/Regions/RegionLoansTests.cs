@@ -49,7 +49,7 @@ public sealed class RegionLoansTests
         var said = region.Explain(new(Own, 0));
 
         Assert.Equal(PendingReason.WaitingForVictims, said.Reason);
-        Assert.Matches("in queue other .* after their minimumRun, at ", said.Evidence);
+        Assert.Matches("in queue other .* at .*, when minimumRun ends", said.Evidence);
         Assert.False(region.HasWaiting<StopMember>());
     }
 

@@ -20,7 +20,7 @@ public sealed class RegionRoomsTests
         Assert.Equal(2, stops.Count);
         var waits = region.Explain(new TaskId(High, 0));
         Assert.Equal(PendingReason.WaitingForVictims, waits.Reason);
-        Assert.Contains("2 tasks of us-east/n1 free capacity for it", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains("2 tasks on us-east/n1 stop for it", waits.Evidence, StringComparison.Ordinal);
 
         // The room is held: a task that would fit into what the first victim leaves does not get it.
         End(region, stops[0].Attempt, 3);

@@ -104,7 +104,7 @@ function Bar({ openJump, openHelp }: { openJump: () => void; openHelp: () => voi
         {word}
       </span>
       <button type="button" onClick={() => pause(!pulse.paused)}>
-        {pulse.paused ? "Resume updates" : "Pause"}
+        {pulse.paused ? "Resume updates" : "Pause updates"}
       </button>
       <button type="button" onClick={turnTheme}>
         {theme === "dark" ? "Light" : "Dark"}

@@ -1,6 +1,7 @@
 /** The pages in the order of the rail. After `g`, the letter goes there. */
 export const places = [
   { group: "Fleet", title: "Overview", path: "/", key: "o" },
+  { group: "Fleet", title: "Timeline", path: "/timeline", key: "l" },
   { group: "Fleet", title: "Topology", path: "/topology", key: "t" },
   { group: "Fleet", title: "Pools", path: "/pools", key: "p" },
   { group: "Fleet", title: "Events", path: "/events", key: "e" },

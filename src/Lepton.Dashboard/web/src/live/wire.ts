@@ -30,6 +30,7 @@ export type Region = Sure<Schemas["RegionDetail"], "devices">;
 export type RegionLink = Schemas["RegionLink"];
 /** Who holds the buddy jobs of a region. */
 export type Holding = Schemas["HoldingDetail"];
+export type DevicePool = Schemas["DevicePoolDetail"];
 export type Device = Schemas["DeviceDetail"];
 export type Node = Sure<Schemas["NodeDetail"], "isolation" | "labels" | "taints"> & { devices: Device[] };
 /** A device in a list, with its place and those who hold it. */
@@ -76,6 +77,8 @@ export type PlanPool = Schemas["PlanPool"];
 export type WorldFigures = Schemas["WorldFigures"];
 
 export type QueueTotals = Schemas["QueueTotals"];
+export type Timeline = Schemas["FleetTimeline"];
+export type TimelineJob = Schemas["TimelineJob"];
 export type History = Schemas["FleetHistory"];
 export type FleetEvent = Schemas["FleetEvent"];
 export type Silo = Schemas["SiloDetail"];

@@ -6,6 +6,7 @@ import { About } from "../parts/About";
 import { Panel, Title } from "../parts/Card";
 import { Choices } from "../parts/Choices";
 import { Command } from "../parts/Command";
+import { Prose } from "../parts/Prose";
 import { curl } from "../parts/curl";
 import { FilterBox } from "../parts/FilterBox";
 import { LongTable } from "../parts/LongTable";
@@ -68,7 +69,7 @@ export function Events() {
                 <td>{plain(event.kind)}</td>
                 <td>{event.region}</td>
                 <td className="line" title={event.text}>
-                  {event.text}
+                  <Prose text={event.text} />
                 </td>
                 <td>
                   <About event={event} />

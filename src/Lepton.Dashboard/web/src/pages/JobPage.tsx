@@ -8,8 +8,10 @@ import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { Facts, Labels } from "../parts/Facts";
+import { Prose } from "../parts/Prose";
 import { userFact } from "../parts/Users";
 import { Durability } from "../parts/Holdings";
+import { gpusOf } from "../parts/JobCells";
 import { hasRunningMap, MapProgress } from "../parts/MapProgress";
 import { Stack } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
@@ -53,6 +55,11 @@ export function JobPage({ id }: { id: string }) {
           <>
             <JobState job={job} />
             <span className="muted">{since(job.submittedAt, job.endedAt ?? job.lastHeardAt ?? now)}</span>
+            {job.regions && (
+              <span>
+                {job.devices && `${gpusOf(job)} `}in {job.regions.join(", ")}
+              </span>
+            )}
             <span className="gap" />
             {isOneRun && job.tasks > 1 && (
               <label className="inline">
@@ -86,7 +93,7 @@ export function JobPage({ id }: { id: string }) {
       >
         {job.name}
       </Title>
-      {job.message && <div className="notice bad">{job.message}</div>}
+      {job.message && <div className="notice bad"><Prose text={job.message} /></div>}
       <Interruptions progress={progress} task={task} now={now} />
       <Vitals goodput={goodput} transfer={progress?.checkpointTransfer} now={now}>
         <MapProgress job={job} />
@@ -129,7 +136,6 @@ export function JobPage({ id }: { id: string }) {
                     </>
                   ),
               "Retry of": job.retryOf && <Link href={`/jobs/${job.retryOf}`}>{job.retryOf}</Link>,
-              Grain: <Link href={`/grains/job/${job.id}`}>stored state and memory</Link>,
               Labels: <Labels of={job.labels} />,
             }}
           />

@@ -1,12 +1,17 @@
+import { useState } from "react";
 import { Link } from "../frame/address";
 import { api } from "../live/ask";
-import type { Job } from "../live/wire";
+import { useJobCosts } from "../live/useJobCosts";
+import type { Job, Service } from "../live/wire";
 import { Title } from "../parts/Card";
+import { PlaceCells, placeColumns } from "../parts/JobCells";
 import { ListPanel } from "../parts/ListPanel";
 import { rate, Steps, timeLeft } from "../parts/Progress";
-import { JobState } from "../parts/StateChip";
+import { JobState, ServiceChip } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
-import { clock, count, shortId, since } from "../parts/words";
+import { clock, count, shortId, since, usd } from "../parts/words";
+import { pageOf } from "../services/names";
+import { regionsOf, ServiceName, useReplicas } from "../services/Replicas";
 
 const states = [
   ["", "All"],
@@ -19,19 +24,42 @@ const states = [
 const columns = [
   { title: "Job", sort: "name" },
   { title: "State", sort: "state" },
+  ...placeColumns,
   { title: "Tasks", isNumber: true, sort: "tasks" },
   { title: "Priority", isNumber: true, sort: "priority" },
   { title: "Submitted", isNumber: true, sort: "submitted" },
-  { title: "Duration", isNumber: true },
   { title: "Progress" },
-  { title: "Rate", isNumber: true },
-  { title: "Time left", isNumber: true },
 ];
 
 const isOver = (job: Job) => ["Succeeded", "Failed", "Cancelled"].includes(job.state);
 
+const rowOf = (service: Service) => ({
+  key: pageOf(service),
+  user: service.owner,
+  cells: (
+    <>
+      <td className="indented">
+        <ServiceName service={service} />
+      </td>
+      <td>
+        <ServiceChip state={service.state} />
+      </td>
+      <td />
+      <td className="narrow">{regionsOf(service)}</td>
+      <td className="number">{service.usdPerHour !== undefined && `${usd(service.usdPerHour)}/h`}</td>
+      <td className="number">
+        {service.ready} / {service.desired}
+      </td>
+      <td colSpan={3} />
+    </>
+  ),
+});
+
 export function Jobs() {
   const now = useNow();
+  const [shown, setShown] = useState<Job[]>([]);
+  const costs = useJobCosts(shown);
+  const { services, without } = useReplicas();
   return (
     <>
       <Title
@@ -59,6 +87,8 @@ export function Jobs() {
         id={(job) => job.id}
         isOver={isOver}
         userOf={(job) => job.user}
+        onShown={setShown}
+        folded={{ without, rows: services.map(rowOf) }}
         cells={(job, tick) => (
           <>
             <td>
@@ -67,13 +97,15 @@ export function Jobs() {
             <td>
               <JobState job={job} />
             </td>
+            <PlaceCells job={job} costs={costs.get(job.id)} />
             <td className="number">{count(job.tasks)}</td>
             <td className="number">{job.priority}</td>
             <td className="number">{clock(job.submittedAt)}</td>
-            <td className="number">{since(job.submittedAt, job.endedAt ?? job.lastHeardAt ?? now)}</td>
-            <td>{job.progress && <Steps of={job.progress} isShort />}</td>
-            <td className="number">{job.progress && rate(job.progress)}</td>
-            <td className="number">{job.progress && timeLeft(job.progress, now)}</td>
+            <td title={job.progress && rate(job.progress)}>
+              {job.progress && <Steps of={job.progress} isShort />}{" "}
+              <small title="Time left">{job.progress && timeLeft(job.progress, now)}</small>
+              {job.endedAt && `ended after ${since(job.submittedAt, job.endedAt)}`}
+            </td>
           </>
         )}
         none={

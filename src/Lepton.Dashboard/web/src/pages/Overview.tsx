@@ -4,6 +4,7 @@ import { useLive } from "../live/useLive";
 import { useFleet } from "../live/watch";
 import type { CostReport, Fleet, Region } from "../live/wire";
 import { Card, Panel, Title } from "../parts/Card";
+import { Gpus } from "../parts/Gpus";
 import { Holdings } from "../parts/Holdings";
 import { LastHeard } from "../parts/LastHeard";
 import { Meter } from "../parts/Meter";
@@ -12,7 +13,6 @@ import { PastDay } from "../parts/PastDay";
 import { Incidents, LatestJobs, Running, Waiting } from "../parts/ShortLists";
 import { RegionChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
-import { percentsOf, UseBar, useOf } from "../parts/UseBar";
 import { useNow } from "../parts/useNow";
 import { cores, count, duration, usd } from "../parts/words";
 
@@ -28,6 +28,7 @@ export function Overview() {
         <Running />
         <LatestJobs />
       </div>
+      <PastDay />
     </>
   );
 }
@@ -40,29 +41,19 @@ function Whole({ fleet }: { fleet: Fleet }) {
   const heard = regions.filter((region) => region.state !== "Unreachable");
   const sum = (of: (region: Region) => number | undefined, all = heard) =>
     all.reduce((whole, region) => whole + (of(region) ?? 0), 0);
-  const use = useOf(heard);
-  const gpus = use.computing + use.held + use.idle + use.free + use.broken;
   const oldest = queues
     .filter((q) => heard.some((region) => region.region === q.region))
     .map((q) => q.oldestWaitingSince)
     .filter((at) => at !== undefined)
     .sort()[0];
-  const isEmulated = regions.flatMap((region) => region.devices).every((pool) => pool.emulated);
 
   return (
     <>
+      <Gpus regions={regions} />
       <div className="cards">
         <Card title="Running tasks" note={heard.length < regions.length && "in the regions that answer"}>{count(sum((r) => r.running))}</Card>
         <Card title="Waiting in queues" note={oldest && `the oldest for ${duration(now - new Date(oldest).getTime())}`}>
           {count(sum((r) => r.pending))}
-        </Card>
-        <Card
-          title="Devices allocated"
-          note={
-            gpus > 0 ? (isEmulated ? "emulated" : `${percentsOf(use).get("computing")} % busy`) : "this fleet has none"
-          }
-        >
-          {count(Math.round(use.computing + use.held + use.idle))} / {count(gpus)}
         </Card>
         <Card
           title="Cost rate"
@@ -77,9 +68,7 @@ function Whole({ fleet }: { fleet: Fleet }) {
           {regions.filter((region) => region.state === "Ready").length} / {regions.length}
         </Card>
       </div>
-      <PastDay />
       <Panel title="Regions" extra={<Link href="/topology">Nodes and devices</Link>}>
-        {gpus > 0 && <UseBar use={use} />}
         <Regions regions={regions} />
       </Panel>
       <Holdings regions={regions} />

@@ -9,6 +9,7 @@ import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { DeviceCurves, isOfDevice } from "../parts/DeviceCurves";
 import { Facts, Labels } from "../parts/Facts";
+import { Prose } from "../parts/Prose";
 import { userFact } from "../parts/Users";
 import { HostCurves } from "../parts/HostCurves";
 import { LastHeard } from "../parts/LastHeard";
@@ -66,7 +67,7 @@ export function TaskPage({ id }: { id: string }) {
       {waits && (why.data ? <Why explained={why.data} job={task.job} /> : <Notice live={why} what="the reason for waiting" />)}
       {!waits && task.message && (
         <div className={task.state === "Succeeded" || !isOver(task.state) ? "notice" : "notice bad"}>
-          {sentence(task.message)}
+          <Prose text={sentence(task.message)} />
         </div>
       )}
       {task.attempt > 0 && (
@@ -232,7 +233,6 @@ function About({ task }: { task: TaskDetail }) {
           Priority: task.priority,
           User: userFact(task.user),
           Submitted: clock(task.submittedAt),
-          Grain: <Link href={`/grains/task/${task.id}`}>stored state and memory</Link>,
           "Reused from": task.takenFrom && <Link href={`/tasks/${task.takenFrom}`}>{task.takenFrom}</Link>,
           Labels: <Labels of={task.labels} />,
         }}

@@ -14,7 +14,7 @@ import { LastHeard } from "../parts/LastHeard";
 import { Links } from "../parts/Links";
 import { LongTable } from "../parts/LongTable";
 import { Empty, Missing, Notice } from "../parts/Notice";
-import { freeOn, NodeCard, type Shade, shades } from "../parts/NodeCard";
+import { NodeCard, type Shade, shades } from "../parts/NodeCard";
 import { NodePanel } from "../parts/NodePanel";
 import { RegionChip } from "../parts/StateChip";
 import { useArrows } from "../parts/useArrows";
@@ -119,7 +119,7 @@ function Nodes() {
                     Last reported state: <LastHeard at={region.asOf} />
                   </p>
                 ) : (
-                  <Room nodes={nodes.filter((n) => n.region === region.region)} />
+                  <Room nodes={nodes.filter((n) => n.region === region.region)} region={region} />
                 )}
                 {here.length > 0 ? (
                   <div className="nodes">
@@ -199,15 +199,17 @@ function Summary({ region }: { region: Region }) {
 }
 
 /** How much room is left, and whether it lies together: eight free devices on eight nodes start no task that asks for eight. */
-function Room({ nodes }: { nodes: Node[] }) {
+function Room({ nodes, region }: { nodes: Node[]; region: Region }) {
   const largest = Math.max(0, ...nodes.map((node) => node.devices.length));
   if (largest === 0) return null;
-  const free = nodes.map(freeOn);
-  const [all, together] = [free.reduce((sum, n) => sum + n, 0), Math.max(...free)];
+  const all = region.devices.reduce((sum, pool) => sum + pool.free, 0);
+  const reserved = region.devices.reduce((sum, pool) => sum + (pool.reserved ?? 0), 0);
+  const together = Math.max(0, ...region.devices.map((pool) => pool.mostFreeOnNode));
   const lost = all === 0 ? 0 : 1 - together / Math.min(all, largest);
   return (
     <p className="room-left">
       {all === 0 ? "No device is free." : `${many(all, "device")} free, at most ${count(together)} on one node.`}{" "}
+      {reserved > 0 && `${count(reserved)} more reserved for waiting work. `}
       {lost > 0 && <span className="chip wait">{percent(lost, 1)} fragmented</span>}
     </p>
   );

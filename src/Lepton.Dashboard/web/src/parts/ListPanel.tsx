@@ -35,6 +35,9 @@ interface Props<T> {
   userOf?: ((item: T) => string | undefined) | undefined;
   none: ReactNode;
   extra?: ReactNode;
+  /** While no filter is chosen, these rows stand for the entries that the term leaves out. */
+  folded?: { without: string; rows: { key: string; cells: ReactNode; user: string }[] };
+  onShown?: (items: T[]) => void;
 }
 
 /** A list of the fleet: its filter and order stand in the address, the server pages it, and what is ticked can be cancelled. */
@@ -43,9 +46,13 @@ export function ListPanel<T>(props: Props<T>) {
   const [filters, change] = useFilters();
   const [state, filter] = [filters.get("state") ?? "", filters.get("filter") ?? ""];
   const order = filters.get("sort") ?? props.firstOrder;
-  const users = useUsers();
+  const user = filters.get("user") ?? "";
+  const folded = filter === "" && ["", props.states[1]?.[0]].includes(state) ? props.folded : undefined;
   const sort = order === props.firstOrder ? own?.sort : order;
-  const rows = useRows<T>(`${url}${query({ ...own, state, filter, user: users.chosen, sort })}`, watchTasks);
+  const asked = query({ ...own, state, filter: folded?.without ?? filter, user, sort });
+  const rows = useRows<T>(`${url}${asked}`, watchTasks);
+  const users = useUsers(rows.items.map((item) => props.userOf?.(item)));
+  const pinned = folded?.rows.filter((row) => users.includes(row.user)) ?? [];
   const ticks = useTicks();
   const isFiltered = state !== "" || filter !== "" || users.chosen !== "";
   const line = [
@@ -83,7 +90,7 @@ export function ListPanel<T>(props: Props<T>) {
       <Missing of={rows.missing} />
       {rows.total === undefined ? (
         !(rows.error && isRefused(rows.error)) && <Notice live={{ data: undefined, error: rows.error }} what={title} />
-      ) : rows.total === 0 ? (
+      ) : rows.total + pinned.length === 0 ? (
         <Empty>{isFiltered ? `No ${one} matches. Clear the filter to see all.` : props.none}</Empty>
       ) : (
         <LongTable
@@ -92,6 +99,13 @@ export function ListPanel<T>(props: Props<T>) {
           columns={props.userOf ? [...columns, ...users.columns] : columns}
           order={{ sort: order, change: (sort) => change({ sort: sort === props.firstOrder ? null : sort }) }}
           id={id}
+          onShown={props.onShown}
+          pinned={pinned.map((row) => (
+            <tr key={row.key}>
+              {row.cells}
+              {users.cell(row.user)}
+            </tr>
+          ))}
           cells={(item) => (
             <>
               {cells(

@@ -14,10 +14,14 @@ interface Props<T> {
   cells: (item: T) => ReactNode;
   id: (item: T) => string;
   order?: Order;
+  /** A few rows that stand before all others. */
+  pinned?: ReactNode;
+  /** Hears which rows are in the page. */
+  onShown?: ((items: T[]) => void) | undefined;
 }
 
 /** A table of thousands of rows: in the page are only those that are looked at. */
-export function LongTable<T>({ name, columns, rows, cells, id, order }: Props<T>) {
+export function LongTable<T>({ name, columns, rows, cells, id, order, pinned, onShown }: Props<T>) {
   const box = useRef<HTMLDivElement>(null);
   const total = Math.min(rows.total ?? 0, mostRows);
   const window = useVirtualizer({
@@ -30,6 +34,7 @@ export function LongTable<T>({ name, columns, rows, cells, id, order }: Props<T>
   const [first, last] = [shown[0]?.index ?? 0, shown.at(-1)?.index ?? 0];
   const { see } = rows;
   useEffect(() => see(first, last), [first, last, total, rows.items.length]);
+  useEffect(() => onShown?.(rows.items.slice(first, last + 1)), [first, last, rows.page]);
 
   return (
     <>
@@ -45,6 +50,7 @@ export function LongTable<T>({ name, columns, rows, cells, id, order }: Props<T>
           below: window.getTotalSize() - (shown.at(-1)?.end ?? 0),
         }}
       >
+        {first === 0 && pinned}
         {shown.map(({ index }) => {
           const item = rows.items[index];
           return (

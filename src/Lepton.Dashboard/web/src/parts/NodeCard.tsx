@@ -34,6 +34,7 @@ const part = (value: number | undefined, of: number) => (value === undefined ? u
 const step = (value: number) => `fill-${Math.min(5, Math.ceil(value * 5))}`;
 
 export const isWell = (device: Device) => device.state === "Healthy";
+export const modelsOf = (node: Node) => [...new Set(node.devices.map((device) => device.model))].join(", ");
 export const freeOn = (node: Node) =>
   node.state === "Ready" ? node.devices.filter((d) => isWell(d) && d.granted === 0).length : 0;
 
@@ -59,12 +60,13 @@ export const NodeCard = memo(function NodeCard({
       type="button"
       className={isHeld ? "node held-back" : "node"}
       aria-pressed={isChosen}
-      aria-label={`${name} ${note}, ${node.id}, ${node.state}, ${cores(node.allocated)} of ${cores(node.total)} cores allocated`}
+      aria-label={`${name} ${note} ${modelsOf(node)}, ${node.id}, ${node.state}, ${cores(node.allocated)} of ${cores(node.total)} cores allocated`}
       onClick={() => choose(node.id)}
     >
       <span className="names">
         <span>{name}</span> <span>{note}</span>
       </span>
+      {node.devices.length > 0 && <span className="names">{modelsOf(node)}</span>}
       {node.drainsAt && <small>drains {clock(node.drainsAt)}</small>}
       {node.devices.length > 0 ? (
         <span className="cells">

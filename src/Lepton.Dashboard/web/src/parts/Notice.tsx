@@ -3,6 +3,7 @@ import type { AskError } from "../live/ask";
 import type { Live } from "../live/useLive";
 import type { Missing as MissingRegion } from "../live/wire";
 import { LastHeard } from "./LastHeard";
+import { Prose } from "./Prose";
 import { sentence } from "./words";
 
 /** What stands where there is no data: loading, refused, gone and away are four different things. */
@@ -21,7 +22,8 @@ export function Notice({ live, what }: { live: Pick<Live<unknown>, "data" | "err
 export function Trouble({ error }: { error: AskError }) {
   return (
     <div className="notice bad" role="alert">
-      <strong>{error.problem.title}.</strong> {error.problem.detail} {error.problem.hint}
+      <strong>{error.problem.title}.</strong> <Prose text={error.problem.detail} />{" "}
+      <Prose text={error.problem.hint} />
     </div>
   );
 }
@@ -39,7 +41,7 @@ export function Missing({ of, isShort }: { of: MissingRegion[] | undefined; isSh
       <strong>This list is incomplete.</strong>{" "}
       {of.map((m) => (
         <span key={m.region}>
-          {sentence(m.why)}{" "}
+          <Prose text={sentence(m.why)} />{" "}
           {m.lastHeardAt && (
             <>
               {m.region} was <LastHeard at={m.lastHeardAt} />.{" "}

@@ -1,12 +1,16 @@
 import type { ReactNode } from "react";
 import { Link } from "../frame/address";
-import { api } from "../live/ask";
+import { api, query } from "../live/ask";
 import { useLive } from "../live/useLive";
 import { watchTasks } from "../live/watch";
 import type { FleetEvent, Job, Page, Task } from "../live/wire";
+import { useJobCosts } from "../live/useJobCosts";
+import { regionsOf, ServiceName, useReplicas } from "../services/Replicas";
 import { About } from "./About";
 import { Panel } from "./Card";
+import { PlaceCells, placeColumns } from "./JobCells";
 import { Empty, Missing, Notice } from "./Notice";
+import { Prose } from "./Prose";
 import { JobState, StateChip } from "./StateChip";
 import { Table } from "./Table";
 import { useNow } from "./useNow";
@@ -26,6 +30,7 @@ function Short<T>({
   all: ReactNode;
   live: { data: Page<T> | undefined; error: Parameters<typeof Notice>[0]["live"]["error"] };
   what: string;
+  /** Null shows the list even if it is empty. */
   none: ReactNode;
   children: (items: T[], total: number) => ReactNode;
 }) {
@@ -34,7 +39,7 @@ function Short<T>({
       <Missing of={live.data?.missing} isShort />
       {!live.data ? (
         <Notice live={live} what={what} />
-      ) : live.data.total === 0 ? (
+      ) : live.data.total === 0 && none ? (
         <Empty>{none}</Empty>
       ) : (
         children(live.data.items, live.data.total)
@@ -82,7 +87,8 @@ export function Waiting() {
                   <td className="number">{count(of.length)}</td>
                   <td className="number">{since(of[0]!.submittedAt, now)}</td>
                   <td className="long">
-                    <Link href={`/tasks/${of[0]!.id}`}>{taskName(of[0]!.name)}</Link> {of[0]!.evidence}
+                    <Link href={`/tasks/${of[0]!.id}`}>{taskName(of[0]!.name)}</Link>{" "}
+                    <Prose text={of[0]!.evidence} />
                   </td>
                 </tr>
               ))}
@@ -98,10 +104,16 @@ export function Waiting() {
   );
 }
 
+/** The failure of a job is no further incident beside that of its task. */
+function incidentsOf(events: FleetEvent[]): FleetEvent[] {
+  const explained = new Set(events.filter((event) => event.task).map((event) => event.job));
+  return events.filter((event) => event.kind !== "JobFailed" || !explained.has(event.job)).slice(0, 7);
+}
+
 export function Incidents() {
   const now = useNow();
   const filter = encodeURIComponent("level:warning,error");
-  const events = useLive<Page<FleetEvent>>(`${api}/events?filter=${filter}&limit=7`, 3000, undefined);
+  const events = useLive<Page<FleetEvent>>(`${api}/events?filter=${filter}&limit=30`, 3000, undefined);
   return (
     <Short
       title="Latest incidents"
@@ -115,13 +127,15 @@ export function Incidents() {
           name="Latest incidents"
           columns={[{ title: "Age", isNumber: true }, { title: "Level" }, { title: "Message" }, { title: "Object" }]}
         >
-          {items.map((event) => (
+          {incidentsOf(items).map((event) => (
             <tr key={event.id}>
               <td className="number">{since(event.at, now)}</td>
               <td>
                 <StateChip state={event.level} />
               </td>
-              <td className="long">{event.text}</td>
+              <td className="long">
+                <Prose text={event.text} />
+              </td>
               <td>
                 <About event={event} />
               </td>
@@ -135,8 +149,9 @@ export function Incidents() {
 
 export function Running() {
   const now = useNow();
+  const { services, without } = useReplicas();
   const tasks = useLive<Page<Task>>(
-    `${api}/tasks?state=leased,starting,running,stopping&limit=8`,
+    `${api}/tasks${query({ state: "leased,starting,running,stopping", filter: without, limit: 8 })}`,
     3000,
     undefined,
     watchTasks,
@@ -147,13 +162,22 @@ export function Running() {
       all={<Link href="/tasks?state=leased,starting,running,stopping">All running tasks</Link>}
       live={tasks}
       what="running tasks"
-      none="No task is running."
+      none={services.length > 0 ? null : "No task is running."}
     >
       {(items) => (
         <Table
           name="Running tasks"
           columns={[{ title: "Task" }, { title: "Node" }, { title: "Request" }, { title: "Duration", isNumber: true }]}
         >
+          {services.map((service) => (
+            <tr key={`${service.team}/${service.name}`}>
+              <td>
+                <ServiceName service={service} />
+              </td>
+              <td className="narrow">{regionsOf(service)}</td>
+              <td colSpan={2}>{many(service.ready, "replica")} ready</td>
+            </tr>
+          ))}
           {items.map((task) => (
             <tr key={task.id}>
               <td>
@@ -172,8 +196,9 @@ export function Running() {
 }
 
 export function LatestJobs() {
-  const now = useNow();
-  const jobs = useLive<Page<Job>>(`${api}/jobs?limit=8`, 3000, undefined, watchTasks);
+  const filter = useReplicas().without;
+  const jobs = useLive<Page<Job>>(`${api}/jobs${query({ filter, limit: 8 })}`, 3000, undefined, watchTasks);
+  const costs = useJobCosts(jobs.data?.items ?? []);
   return (
     <Short
       title="Latest jobs"
@@ -188,9 +213,7 @@ export function LatestJobs() {
           columns={[
             { title: "Job" },
             { title: "State" },
-            { title: "Tasks", isNumber: true },
-            { title: "Age", isNumber: true },
-            { title: "Duration", isNumber: true },
+            ...placeColumns,
           ]}
         >
           {items.map((job) => (
@@ -201,9 +224,7 @@ export function LatestJobs() {
               <td>
                 <JobState job={job} />
               </td>
-              <td className="number">{count(job.tasks)}</td>
-              <td className="number">{since(job.submittedAt, now)}</td>
-              <td className="number">{job.endedAt ? since(job.submittedAt, job.endedAt) : ""}</td>
+              <PlaceCells job={job} costs={costs.get(job.id)} />
             </tr>
           ))}
         </Table>

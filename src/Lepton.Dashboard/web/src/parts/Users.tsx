@@ -4,9 +4,10 @@ import { query } from "../live/ask";
 import { Choices } from "./Choices";
 import { quoted } from "./quoted";
 
-/** The filter by user that stands in the address. Without sign-in there are no users to tell apart. */
-export function useUsers() {
+/** The filter by user that stands in the address. Without sign-in, only listed users make a column. */
+export function useUsers(listed: (string | undefined)[] = []) {
   const me = useMe()?.name;
+  const hasColumn = Boolean(me) || listed.some((user) => user && user !== "local");
   const [filters, change] = useFilters();
   const chosen = filters.get("user") ?? "";
   const values: (readonly [string, string])[] = [["", "All users"]];
@@ -15,13 +16,13 @@ export function useUsers() {
   const only = (user: string) => location.pathname + query({ ...Object.fromEntries(filters), user });
   return {
     chosen,
-    columns: me ? [{ title: "User" }] : [],
+    columns: hasColumn ? [{ title: "User" }] : [],
     option: chosen && (chosen === me ? "--mine" : `--user ${quoted(chosen)}`),
     includes: (user: string | undefined) => !chosen || user?.toLowerCase() === chosen.toLowerCase(),
     choices: values.length > 1 && (
       <Choices name="User" values={values} value={chosen} change={(user) => change({ user })} />
     ),
-    cell: (user: string | undefined) => me && <td>{user && <Link href={only(user)}>{user}</Link>}</td>,
+    cell: (user: string | undefined) => hasColumn && <td>{user && <Link href={only(user)}>{user}</Link>}</td>,
   };
 }
 

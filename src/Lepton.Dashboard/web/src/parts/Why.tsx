@@ -2,6 +2,7 @@ import { Link } from "../frame/address";
 import type { Explanation } from "../live/wire";
 import { Panel } from "./Card";
 import { Command } from "./Command";
+import { Prose } from "./Prose";
 import { Table } from "./Table";
 import { clock, count, duration, plain, sentence } from "./words";
 
@@ -13,7 +14,7 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
       <div className="notice wait" role="status">
         <p>
           <strong>Why it waits: {plain(explained.reason ?? "unknown").toLowerCase()}.</strong>{" "}
-          {sentence(explained.evidence)}
+          <Prose text={sentence(explained.evidence)} />
           {explained.queuePosition !== undefined && ` Queue position: ${count(explained.queuePosition)}.`}
           {start && ` Estimated start: ${clock(start.expected)}`}
           {start &&
@@ -24,7 +25,9 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
             <strong>What would help:</strong>
             <ul>
               {explained.next.map((step) => (
-                <li key={step}>{step}</li>
+                <li key={step}>
+                  <Prose text={step} />
+                </li>
               ))}
             </ul>
             <Link href={`/submit?from=${job}`}>Edit and resubmit the job</Link>
@@ -52,7 +55,7 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
                 <td className="number">{region.nodes}</td>
                 <td className="number">{region.fitting}</td>
                 <td className="long">
-                  {plain(region.reason)}: {region.evidence}
+                  {plain(region.reason)}: <Prose text={region.evidence} />
                 </td>
                 <td className="long">
                   {region.turnedDown.map((t) => `${t.nodes} ${t.detail || plain(t.filter).toLowerCase()}`).join("; ")}

@@ -72,11 +72,11 @@ export function computing(of: TaskDevices): string {
   return of.computing === undefined ? `${of.granted} allocated` : `${of.computing} of ${of.granted} busy`;
 }
 
-/** The end of a long id is what tells two apart. */
+/** The start of an id, as the command line prints it and takes it. */
 export function shortId(id: string): string {
-  const [region, key = ""] = id.split(".");
+  const [, key = ""] = id.split(".");
   const [job = "", index] = key.split("/");
-  return `${region}.…${job.slice(-6)}${index === undefined ? "" : `/${index}`}`;
+  return `${job.slice(0, 8)}${index === undefined ? "" : `/${index}`}`;
 }
 
 /** Some texts of the server are whole sentences, and some are parts of one. Names with a dash stay as they are. */

@@ -1,4 +1,5 @@
 import type { Candidate, Fault, GroupOutlook, Outlook } from "../live/wire";
+import { Prose } from "../parts/Prose";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { clock, count, demand, duration, many, sentence, usd } from "../parts/words";
@@ -19,12 +20,14 @@ export function OutlookView({ of }: { of: Outlook }) {
           {of.refusedFor && of.outcome !== "Never" ? "The job would be refused." : verdicts[of.outcome]}
         </strong>{" "}
         {of.refusedFor
-          ? sentence(of.refusedFor)
+          ? <Prose text={sentence(of.refusedFor)} />
           : `${many(of.tasks, "task")} in the queue ${of.queue}, owned by ${of.owner}.`}
         {of.notes && (
           <ul>
             {of.notes.map((note) => (
-              <li key={note}>{note}</li>
+              <li key={note}>
+                <Prose text={note} />
+              </li>
             ))}
           </ul>
         )}
@@ -44,11 +47,13 @@ function Group({ group, isAlone }: { group: GroupOutlook; isAlone: boolean }) {
         {many(group.tasks, "task")}, each {demand(group.demand)}
         {group.dependsOn.length > 0 && `, after ${group.dependsOn.join(", ")}`}
       </h3>
-      {group.outcome !== "Starts" && <p>{sentence(group.evidence)}</p>}
+      {group.outcome !== "Starts" && <p><Prose text={sentence(group.evidence)} /></p>}
       {group.outcome !== "Starts" && group.next.length > 0 && (
         <ul className="bullets">
           {group.next.map((step) => (
-            <li key={step}>{step}</li>
+            <li key={step}>
+              <Prose text={step} />
+            </li>
           ))}
         </ul>
       )}
@@ -57,7 +62,7 @@ function Group({ group, isAlone }: { group: GroupOutlook; isAlone: boolean }) {
         columns={[
           { title: "Region" },
           { title: "Outcome" },
-          { title: "Nodes that fit", isNumber: true },
+          { title: "Nodes fit", isNumber: true },
           { title: "Start" },
           { title: "Price", isNumber: true },
         ]}
@@ -71,14 +76,16 @@ function Group({ group, isAlone }: { group: GroupOutlook; isAlone: boolean }) {
             <td className="number">
               {count(region.opinion.fitting)} / {count(region.opinion.nodes)}
             </td>
-            <td className="long">
+            <td className="long narrow">
               {region.outcome === "Starts"
                 ? "now"
                 : region.start
                   ? `about ${clock(region.start.expected)}`
-                  : sentence(region.opinion.evidence)}
+                  : <Prose text={sentence(region.opinion.evidence)} />}
             </td>
-            <td className="number">{price(region)}</td>
+            <td className="number">
+              <span className="wraps">{price(region)}</span>
+            </td>
           </tr>
         ))}
       </Table>
@@ -112,7 +119,7 @@ export function Faults({ of, goTo }: { of: Fault[]; goTo: (place: Place) => void
                 Line {fault.line}
               </button>
             )}{" "}
-            {fault.message} {fault.hint}
+            <Prose text={fault.message} /> <Prose text={fault.hint} />
           </li>
         ))}
       </ul>

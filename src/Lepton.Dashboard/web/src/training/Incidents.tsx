@@ -1,6 +1,7 @@
 import { Link } from "../frame/address";
 import type { Incident, TaskDetail } from "../live/wire";
 import { Panel } from "../parts/Card";
+import { Prose } from "../parts/Prose";
 import { endOf } from "../parts/taskWords";
 import { clock, many, sentence } from "../parts/words";
 
@@ -27,7 +28,7 @@ export function Incidents({ of, task }: { of: Incident[]; task: TaskDetail | und
           <summary>
             {clock(endedAt!)} <strong>{causeOf(end!)}</strong>: attempt {number} on {node ?? region}
           </summary>
-          {message && <p>{sentence(message)}</p>}
+          {message && <p><Prose text={sentence(message)} /></p>}
         </details>
       ))}
     </Panel>
@@ -44,7 +45,8 @@ function OfGang({ of, isOpen }: { of: Incident; isOpen: boolean }) {
         {of.node && ` on ${of.node}`}, followed by {many(of.followers.length, "rank")}. The gang {outcome}.
       </summary>
       <p>
-        {sentence(of.message)} <Link href={`/tasks/${of.task}`}>Rank {of.rank}</Link>, attempt {of.attempt}
+        <Prose text={sentence(of.message)} />{" "}
+        <Link href={`/tasks/${of.task}`}>Rank {of.rank}</Link>, attempt {of.attempt}
         {of.node && (
           <>
             , <Link href={`/topology?node=${encodeURIComponent(of.node)}`}>{of.node}</Link>

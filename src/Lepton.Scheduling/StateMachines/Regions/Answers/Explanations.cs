@@ -50,7 +50,14 @@ internal sealed class Explanations(
                 "Ask in pages.");
         }
 
-        if (ask.OfJobs) return new Overlays([]) { Jobs = ProgressViews.OfJobs(_books, ask.Tasks, now) };
+        if (ask.OfJobs)
+        {
+            return new Overlays([])
+            {
+                Jobs = ProgressViews.OfJobs(_books, ask.Tasks, now), Placements = JobPlacements.Of(_books, ask.Tasks),
+            };
+        }
+
         var judged = new Dictionary<(TaskShape, string), Verdict>();
         var overlays = ImmutableArray.CreateBuilder<Overlay>();
         foreach (var task in ask.Tasks)

@@ -44,10 +44,11 @@ internal sealed class RoomWords(RegionBooks books, RegionSearches searches)
             var lenders = victims.Where(f => f.Amounts is not null).Select(f => _desk.Tree.NameOf(f.Queue))
                 .Where(queue => queue != books.QueueOf(task)).Distinct().Order(StringComparer.Ordinal).ToList();
             var of = lenders.Count > 0 ? $" in queue {string.Join(", ", lenders)}" : "";
-            var from = preemption?.StopAt is { } stop ? $" after their minimumRun, at {Wording.Time(stop)}" : "";
+            var from = preemption?.StopAt is { } stop ? $" at {Wording.Time(stop)}, when minimumRun ends" : "";
             return new(
                 PendingReason.WaitingForVictims,
-                $"{Wording.Count(victims.Count, "task")}{of} of {where} free capacity for {whom}{from}, with "
+                $"{Wording.Count(victims.Count, "task")}{of} on {where} "
+                + $"{(victims.Count == 1 ? "stops" : "stop")} for {whom}{from}, with "
                 + $"{Wording.Seconds(grace)} to checkpoint{names}",
                 "wait: the capacity is held for it");
         }

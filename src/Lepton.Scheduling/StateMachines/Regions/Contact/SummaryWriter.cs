@@ -27,6 +27,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     private readonly SortedDictionary<TaskId, Guest> _guests = books.Guests;
     private readonly RunningWork _work = work;
     private NodeTotals? _totals;
+    private (long Revision, HashSet<DeviceEntry> Reserved, ImmutableArray<DevicePool> Pools)? _shown;
     private DateTimeOffset _yieldsAt;
     private long _sequence;
     private ImmutableArray<Capacity> _sizes = [];
@@ -46,11 +47,14 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         ? (_ledger.Revision, true)
         : (_ledger.Revision + _ledger.HoldChanges, false);
 
-    public RegionView View(Moment now) => new(
-        Summarise(now),
+    public RegionView View(Moment now) => View(now, new HeldDevices(_books));
+
+    private RegionView View(Moment now, HeldDevices held) => new(
+        Summarise(now) with { ShownDevices = Shown(held) },
         [.. _ledger.Nodes.Where(node => !node.IsGone).Select(View)],
         Peers(now))
     {
+        Holds = held.Holds,
         Queues = _desk.Views,
         DefaultBorrows = QuotaGuarantees.DefaultBorrows(_books.Settings.Queues),
         EvacuationNumber = _tenure.Row.EvacuationNumber,
@@ -63,6 +67,17 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             ? kept
             : null,
     };
+
+    private ImmutableArray<DevicePool> Shown(HeldDevices held)
+    {
+        if (_shown is { } known && known.Revision == _ledger.Revision && known.Reserved.SetEquals(held.Reserved))
+        {
+            return known.Pools;
+        }
+
+        _shown = (_ledger.Revision, held.Reserved, DevicePools.Of(_ledger.Nodes, reserved: held.Reserved));
+        return _shown.Value.Pools;
+    }
 
     public ImmutableArray<PeerView> Peers(Moment now) => [.. _peers.Known.Select(p => View(p, now))];
 
@@ -110,11 +125,11 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     {
         // Only a claim can use a reserved node. Among regions of 0.3.0, a task is sent to find that out.
         var heldIsFree = Revision.HeldIsFree;
-        var (total, free, largest, ready) = (Capacity.Zero, Capacity.Zero, Capacity.Zero, 0);
+        var (total, free, taken, largest, ready) = (Capacity.Zero, Capacity.Zero, Capacity.Zero, Capacity.Zero, 0);
         foreach (var node in _ledger.Nodes)
         {
             if (node.Phase == NodePhase.Lost || node.Spec is null) continue;
-            total += node.Total;
+            (total, taken) = (total + node.Total, taken + node.Total - AtLeastZero(node.Free));
             largest = new Capacity(
                 Math.Max(largest.MilliCpu, node.Total.MilliCpu), Math.Max(largest.MemoryBytes, node.Total.MemoryBytes));
             if (node.Phase != NodePhase.Ready) continue;
@@ -123,13 +138,13 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         }
 
         var count = _ledger.Nodes.Count(node => !node.IsGone);
-        return new(Revision, count, ready, total, free, largest, DevicePools.Of(_ledger.Nodes, heldIsFree));
+        return new(Revision, count, ready, total, free, taken, largest, DevicePools.Of(_ledger.Nodes, heldIsFree));
     }
 
     public RegionSummary Summarise(Moment now)
     {
         if (_totals is null || _totals.Revision != Revision) _totals = CountNodes();
-        var (_, nodes, ready, total, free, largest, devices) = _totals;
+        var (_, nodes, ready, total, free, taken, largest, devices) = _totals;
         var (isEvacuated, rentable) = (_tenure.Row.IsEvacuated, _ledger.Rentable.Told);
         if (isEvacuated)
         {
@@ -153,6 +168,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             _guests.Count,
             Sizes())
         {
+            Allocated = taken,
             Devices = devices,
             Load = _books.Fleet.Summarise(),
             Labels = Labels(),
@@ -218,6 +234,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         int Ready,
         Capacity Total,
         Capacity Free,
+        Capacity Taken,
         Capacity Largest,
         ImmutableArray<DevicePool> Devices);
 }

@@ -30,7 +30,7 @@ internal sealed class SizeAdvice(RegionBooks books, ChangeTrial trial)
             var words = new List<string>();
             if (smaller.Left.MilliCpu < asked.MilliCpu)
             {
-                words.Add($"{Cores(smaller.Left.MilliCpu)} cpus instead of {Cores(asked.MilliCpu)}");
+                words.Add($"{Capacity.Cpus(smaller.Left.MilliCpu)} instead of {Cores(asked.MilliCpu)}");
             }
 
             if (smaller.Left.MemoryBytes < asked.MemoryBytes)

@@ -1,0 +1,85 @@
+using System.Globalization;
+using Lepton.Cli.Output;
+using Lepton.Client.Wire;
+
+namespace Lepton.Cli.Commands;
+
+/// <summary>Jobs as a table. Scripts read its first columns by position, so further ones stand at the end.</summary>
+/// <remarks>On a terminal, a job without a placed task is called Waiting. The API and pipes say Active.</remarks>
+internal sealed class JobGrid(CommandContext context)
+{
+    private readonly bool _isWide = context.Print.Wide;
+    private readonly DateTimeOffset _now = context.Now;
+
+    /// <summary>The lines of a cost report by job and region.</summary>
+    public ILookup<string, CostItem> Costs { get; init; } = Array.Empty<CostItem>().ToLookup(_ => "");
+
+    /// <summary>Each stands in one row for its replicas.</summary>
+    public IReadOnlyList<ServiceDetail> Services { get; init; } = [];
+
+    public Grid Of(IReadOnlyList<JobSummary> jobs)
+    {
+        var rows = Services.Select(RowOf).Concat(jobs.Select(RowOf)).ToList();
+        string[] optional = ["GPUS", "REGION", "COST"];
+        string[] columns =
+        [
+            "ID", "NAME", "STATE", "TASKS", "AGE",
+            .. _isWide ? ["DURATION", "PRIORITY", "SUBMITTED"] : Array.Empty<string>(),
+            .. jobs.Any(job => job.Progress is not null) ? ["PROGRESS", "RATE", "LEFT"] : Array.Empty<string>(),
+            .. optional.Where(name => rows.Exists(row => row.GetValueOrDefault(name) is not null)),
+        ];
+        var grid = new Grid(columns) { Spare = ["RATE", "TASKS", "AGE", "PROGRESS", "LEFT"] };
+        foreach (var row in rows) grid.Add([.. columns.Select(row.GetValueOrDefault)]);
+        return grid.WithUsers(rows.Select(row => row["USER"]));
+    }
+
+    private Dictionary<string, string?> RowOf(JobSummary job)
+    {
+        var (costs, progress) = (Costs[job.Id].ToList(), ProgressWords.Cells(job.Progress, _now).ToList());
+        return new()
+        {
+            ["ID"] = job.Id,
+            ["NAME"] = job.Name,
+            ["USER"] = job.User,
+            ["STATE"] = context.Terminal.IsTerminal && job.Waiting == true ? "Waiting" : job.State,
+            ["TASKS"] = job.Tasks.ToString("N0", CultureInfo.InvariantCulture),
+            ["AGE"] = Words.Span(_now - job.SubmittedAt),
+            ["DURATION"] = job.EndedAt is { } end ? Words.Span(end - job.SubmittedAt) : null,
+            ["PRIORITY"] = $"{job.Priority}",
+            ["SUBMITTED"] = Grids.Time(job.SubmittedAt),
+            ["PROGRESS"] = progress[0],
+            ["RATE"] = progress[1],
+            ["LEFT"] = progress[2],
+            ["GPUS"] = job.Devices is not { } devices ? null
+                : FormattableString.Invariant($"{Models(devices)}:{devices.Count:0.##}"),
+            ["REGION"] = Some([.. job.Regions ?? [.. costs.Where(_ => job.EndedAt is not null).Select(RegionOf)]]),
+            ["COST"] = costs.Count == 0 || costs.Exists(one => one.Unpriced > 0) ? null : Usd(costs.Sum(one => one.Usd)),
+        };
+
+        static string RegionOf(CostItem line) => line.Key["region"];
+    }
+
+    private Dictionary<string, string?> RowOf(ServiceDetail service) => new()
+    {
+        ["ID"] = "service",
+        ["NAME"] = service.Name,
+        ["USER"] = service.Owner,
+        ["STATE"] = service.State,
+        ["TASKS"] = $"{service.Ready}/{service.Desired}",
+        ["AGE"] = Words.Span(_now - service.ChangedAt),
+        ["REGION"] = Some([.. service.Regions.Where(one => one.Desired > 0).Select(one => one.Region)]),
+        ["COST"] = service.UsdPerHour is { } price ? $"{Usd(price)}/h" : null,
+    };
+
+    private string Models(JobDevices devices) => devices.Models.IsEmpty ? "GPU"
+        : devices.Models.Length == 1 || _isWide ? string.Join(',', devices.Models) : "mixed";
+
+    private string? Some(List<string> names) => names switch
+    {
+        [] => null,
+        [var first, _, ..] when !_isWide => $"{first}+{names.Count - 1}",
+        _ => string.Join(',', names),
+    };
+
+    private static string Usd(decimal amount) => FormattableString.Invariant($"${amount:0.00}");
+}
