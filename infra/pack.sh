@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
 # Fills a folder with all packages: `lepton` with everything that it starts, the clients for .NET programs,
 # and the wheel of the Python SDK.
-#   bash infra/pack.sh FOLDER [--release PLATFORM]... [--glibc 2.28] [--no-compile] [options of dotnet pack]
+#   bash infra/pack.sh FOLDER [--release PLATFORM]... [--client PLATFORM]... [--glibc 2.28] [--no-compile] [dotnet options]
 #   --release PLATFORM   also makes an archive and a .deb that need no .NET, for linux-x64 or linux-arm64
+#   --client PLATFORM    also makes an archive of only the command line, for those, win-x64 or osx-arm64
 #   --glibc 2.28         makes the release for linux-x64 run on RHEL 8; it needs micromamba
 #   --no-compile         leaves the code that is compiled ahead of time out of the tool package
 set -eu
 refuse() { printf '%s\n' "$*" >&2; exit 2; }
-[ $# != 0 ] && [ "${1#-}" = "$1" ] || refuse "usage: $(sed -n '4,7s/^# *//p' "$0")"
+[ $# != 0 ] && [ "${1#-}" = "$1" ] || refuse "usage: $(sed -n '4,8s/^# *//p' "$0")"
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
 shift
-platforms=() options=() configuration=Release compile=true glibc=
+platforms=() clients=() options=() configuration=Release compile=true glibc=
 while [ $# != 0 ]; do
   case $1 in
     --release=*) set -- --release "${1#*=}" "${@:2}"; continue ;;
@@ -19,6 +20,13 @@ while [ $# != 0 ]; do
       [[ ${2:-} =~ ^linux-(x64|arm64)$ ]] || refuse "--release takes linux-x64 or linux-arm64, not '${2:-}'."
       [ "$(uname)" = Linux ] || refuse "--release works on Linux only."
       platforms+=("$2"); shift ;;
+    --client=*) set -- --client "${1#*=}" "${@:2}"; continue ;;
+    --client)
+      [[ ${2:-} =~ ^(linux-x64|linux-arm64|win-x64|osx-arm64)$ ]] ||
+        refuse "--client takes linux-x64, linux-arm64, win-x64 or osx-arm64, not '${2:-}'."
+      [ "$(uname)" = Linux ] || refuse "--client works on Linux only."
+      [ "$2" != win-x64 ] || command -v python3 >/dev/null || refuse "--client win-x64 needs python3, to write a zip."
+      clients+=("$2"); shift ;;
     --glibc=*) set -- --glibc "${1#*=}" "${@:2}"; continue ;;
     --glibc) [ "${2:-}" = 2.28 ] || refuse "--glibc takes 2.28, not '${2:-}'."; glibc=$2; shift ;;
     -c | --configuration) [ -n "${2:-}" ] || refuse "$1 needs a value."; configuration=$2; shift ;;
@@ -53,12 +61,16 @@ if python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; th
 else
   echo "The wheel of the Python SDK is not made: it needs python3, version 3.10 or later." >&2
 fi
-if [ ${#platforms[@]} != 0 ]; then
+if [ $((${#platforms[@]} + ${#clients[@]})) != 0 ]; then
   dotnet publish src/Lepton.Cli "${quiet[@]}" --no-build -o "$work/app" ${version[@]+"-p:Version=${version[0]}"}
   for platform in "${platforms[@]}"; do
     echo "Compiling the release for $platform. This takes a few minutes." >&2
     bash infra/release/bundle.sh "$work/app" "$platform" "$folder" "$glibc"
   done
-  (cd "$folder" && shopt -s nullglob && sha256sum -- [Ll]epton*.{tar.gz,deb,nupkg,whl} >SHA256SUMS)
+  for platform in "${clients[@]}"; do
+    echo "Compiling the command line for $platform." >&2
+    bash infra/release/client.sh "$work/app" "$platform" "$folder"
+  done
+  (cd "$folder" && shopt -s nullglob && sha256sum -- [Ll]epton*.{tar.gz,zip,deb,nupkg,whl} >SHA256SUMS)
 fi
 echo "The packages are in $folder. To install the command line: dotnet tool install --global lepton --source '$folder'"

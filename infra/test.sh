@@ -136,7 +136,8 @@ if [[ $tier == machines && -z ${LEPTON_TEST_RELEASE:-} ]]; then
   export LEPTON_TEST_RELEASE=$scratch/release
   platform=linux-x64
   [ "$HOSTTYPE" != aarch64 ] || platform=linux-arm64
-  step "$results" pack bash infra/pack.sh "$LEPTON_TEST_RELEASE" --release "$platform" &
+  step "$results" pack bash infra/pack.sh "$LEPTON_TEST_RELEASE" --release "$platform" --client "$platform" \
+    --client win-x64 &
   wait $! || give_up pack "The release could not be packed."
   report_step "$results" pack
 fi

@@ -24,6 +24,7 @@ if [ "${1:-}" = --machines ]; then
   needed=(
     curl:curl "gcc:gcc libc6-dev" git:git ip:iproute2
     linux.uml:user-mode-linux mmdebstrap:mmdebstrap mke2fs:e2fsprogs ssh:openssh-client
+    "/usr/lib/wine/wine64:wine wine64" python3:python3
   )
 fi
 

@@ -33,7 +33,9 @@ internal static class ReleaseFiles
         var folder = Directory.CreateTempSubdirectory("lepton-release-").FullName;
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Directory.Delete(folder, recursive: true);
         var script = RepositoryRoot.PathOf("infra", "pack.sh");
-        await Run("bash", script, folder, "--release", Platform, "--no-build", "-c", RepositoryRoot.Configuration);
+        await Run(
+            "bash", script, folder, "--release", Platform, "--client", Platform, "--client", "win-x64", "--no-build",
+            "-c", RepositoryRoot.Configuration);
         return folder;
     }
 
