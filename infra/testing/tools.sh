@@ -43,6 +43,10 @@ install_tools() {
     use_tools apps "Gradio and FastAPI" "" conda_create gradio=6.8.0 pytz python=3.12; then
     export LEPTON_TEST_APPS=$folder/bin/python
   fi
+  if [[ " $* " == *" Lepton.Silo.Tests "* ]] &&
+    use_tools hub "the client of the Hugging Face Hub" "" conda_create huggingface_hub=1.32.0 python=3.12; then
+    export LEPTON_TEST_HUB_CLIENT=$folder/bin/python
+  fi
   if references Shared/Kubernetes "$@" && [ "$(id -u)" = 0 ]; then
     use_tools kubernetes "Kubernetes, etcd and Helm" \
       "etcd helm kubectl kubelet kube-apiserver kube-controller-manager kube-scheduler kube-proxy" \

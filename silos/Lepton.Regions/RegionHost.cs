@@ -318,6 +318,8 @@ public sealed class RegionHost : IAsyncDisposable
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));
             services.AddHostedService(provider => provider.GetRequiredService<SecretKeys>());
             services.AddSingleton<TaskSecrets>();
+            services.AddSingleton<ReadSecret>(provider => async (team, name, cancel) =>
+                (await provider.GetRequiredService<TaskSecrets>().Find(team, [name], directory.Self, cancel))[0].Value);
             services.AddTunnels(configuration);
         }
 

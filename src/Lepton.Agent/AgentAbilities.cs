@@ -10,6 +10,7 @@ internal static class AgentAbilities
     [
         Ability.BatchScript,
         Ability.CheckpointFolder,
+        Ability.Copy,
         Ability.DisconnectPause,
         Ability.DisconnectRun,
         Ability.EarlyStopping,
@@ -19,6 +20,7 @@ internal static class AgentAbilities
         Ability.GangAddress,
         Ability.GangKey,
         Ability.GangRoles,
+        Ability.Hub,
         Ability.Inputs,
         Ability.JobOutputs,
         Ability.Map,

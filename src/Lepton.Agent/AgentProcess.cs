@@ -153,6 +153,7 @@ internal static class AgentProcess
             Abilities = pods is null ? AgentAbilities.With(IsInPath) : AgentAbilities.OfPods,
             Environments = parts.Environments.Keys(),
             CachedInputs = parts.Cache.Keys,
+            CacheBytes = cacheLimits.SizeBytes,
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
         };

@@ -75,6 +75,7 @@ public static class LeptonApi
         AuditEndpoints.Map(api);
         WatchEndpoint.Map(api);
         EventEndpoints.Map(api);
+        DataSetEndpoints.Map(api);
         CostEndpoints.Map(api);
         HistoryEndpoint.Map(api);
         SecretEndpoints.Map(api);

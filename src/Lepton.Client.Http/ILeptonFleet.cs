@@ -48,6 +48,16 @@ public interface ILeptonFleet
         DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} has no timeline.");
 
+    /// <summary>The large inputs of the last 7 days, with their copies and the egress that was paid.</summary>
+    /// <param name="owner">Only the use by this region's jobs, without copies; null = all.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not list data sets.");
+
+    /// <summary>Orders, pins, unpins or drops a copy for the caller's team.</summary>
+    Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not change copies.");
+
     /// <summary>The processes of all regions, or of one.</summary>
     Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not report silos.");

@@ -189,6 +189,12 @@ public sealed class ClusterLepton : ILepton
         DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
         _topics.Timeline.GetTimelineAsync(from, owner, cancel);
 
+    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
+        _topics.DataSets.ListAsync(owner, cancel);
+
+    public Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default) =>
+        _topics.Copies.ChangeAsync(change, cancel);
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
         _topics.Costs.GetFeedbackAsync(from, filter, owner, cancel);

@@ -121,6 +121,7 @@ internal sealed class Simulator
         new NewestCheckpoint(world),
         new WholeCheckpoints(world),
         new StaysPut(world),
+        new CopiesKeepResidency(world),
         new NothingForHeldWork(world),
         new ElasticSizes(world),
         new ServicesServe(world),

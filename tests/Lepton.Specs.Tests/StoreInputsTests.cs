@@ -44,6 +44,14 @@ public sealed class StoreInputsTests
     }
 
     [Fact]
+    public void A_step_gets_the_globs_of_the_Hub_input_of_its_job()
+    {
+        var fields = $"inputs: {{m: {{uri: 'hf://a/b', include: ['*.json', x]}}}}\ntasks: [{{name: a, {Run}}}]";
+
+        Assert.Equal("*.json\nx", Assert.Single(Read("Job", fields).Spec!.Groups[0].Template.Inputs).Include);
+    }
+
+    [Fact]
     public void A_prefix_is_counted_when_it_is_pinned_and_may_be_longer_than_a_written_list()
     {
         var groups = Read("Job", Steps, objects: 30_000).Spec!.Groups;

@@ -9,8 +9,6 @@ namespace Lepton.Agent.Caching;
 /// <param name="Bytes">The room that it needs, as far as that is known before it is fetched.</param>
 internal readonly record struct CacheKey(string Name, long Bytes)
 {
-    private const long BlockBytes = 4096;
-
     /// <summary>The prefix or object, if it is worth looking for its files in other entries.</summary>
     public string? Uri { get; private init; }
 
@@ -32,7 +30,7 @@ internal readonly record struct CacheKey(string Name, long Bytes)
     /// <summary>Only large named inputs are of the kind that the node reports.</summary>
     public static CacheKey Of(TenantId team, PinnedInput input)
     {
-        var bytes = input.SizeBytes + (input.IsFile ? 0 : input.Count * BlockBytes);
+        var bytes = CachedInput.SpaceOf(input);
         var kind = CachedInput.IsReported(input) ? "input" : "object";
         return new(FormattableString.Invariant($"{FolderOf(team)}/{kind}-{input.ContentKey}-{bytes}"), bytes)
         {

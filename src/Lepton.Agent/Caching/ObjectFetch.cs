@@ -72,6 +72,7 @@ internal sealed class ObjectFetch(
         var download = new Download(stored.Uri, stored.SizeBytes, Url)
         {
             Version = signed.Version,
+            Token = signed.Token,
 
             // Beside the file, its name could be that of another object.
             PartPath = Path.Combine(workFolder, PinnedInput.KeyOf(stored)),

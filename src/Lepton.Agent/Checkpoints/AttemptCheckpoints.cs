@@ -209,7 +209,7 @@ internal sealed class AttemptCheckpoints(
         if (Shared is { IsFirst: true }) Shared.Announce();
         var profile = Last?.Profile
             ?? (assignment.Run.Resumes ? new(files.Restored.Parts.Sum(part => part.State.SizeBytes)) : null);
-        _isContinued = !isSuccess && profile is not null && (IsMember || CheckpointProfile.IsLarge(profile.Bytes));
+        _isContinued = !isSuccess && profile is not null;
         var grace = note is null ? null : GraceNeeded(end, isOrderly);
         if (grace is not null) note += $". Set preemption.graceSeconds: {grace}";
         var lastSet = note is not null ? new SetEnd(null, Watch.IncompleteSince ?? end.EndedAt, WasChanged: true)

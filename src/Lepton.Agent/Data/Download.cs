@@ -11,6 +11,9 @@ internal sealed record Download(string Name, long SizeBytes, SignUrl Sign)
     /// <summary>The ETag in quotes, or the Last-Modified, that each answer must have; null or empty: any.</summary>
     public string? Version { get; init; }
 
+    /// <summary>The bearer token that the URL needs; null if it needs none.</summary>
+    public string? Token { private get; init; }
+
     /// <summary>The hash that the content must have; null: it is not hashed.</summary>
     public string? Sha256 { get; init; }
 
@@ -22,6 +25,11 @@ internal sealed record Download(string Name, long SizeBytes, SignUrl Sign)
 
     /// <summary>Requests accept gzip, so a store sends an object with that encoding as it is stored.</summary>
     public bool AcceptsGzip { get; init; }
+
+    public void Authorize(HttpRequestMessage request)
+    {
+        if (Token is not null) request.Headers.Authorization = new("Bearer", Token);
+    }
 }
 
 /// <summary>The store has answered, and the same download will fail again. The message is for people.</summary>

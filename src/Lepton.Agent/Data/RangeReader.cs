@@ -51,6 +51,7 @@ internal sealed class RangeReader(
         stalled.CancelAfter(stallLimit);
         using var request = new HttpRequestMessage(HttpMethod.Get, url.Address);
         if (to - from < file.SizeBytes) request.Headers.Range = new RangeHeaderValue(from, to - 1);
+        download.Authorize(request);
         if (download.AcceptsGzip) request.Headers.AcceptEncoding.Add(new("gzip"));
         if (download.Version is { Length: > 0 } version)
         {

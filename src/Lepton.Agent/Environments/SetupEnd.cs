@@ -10,20 +10,24 @@ internal static partial class SetupEnd
     public static AttemptEnd Of(RunSpec run, AttemptEnd end, bool isBuilt)
     {
         var hasFailed = end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.OutOfMemory;
-        if (run.Template.Setup is not null && (run.IsSetupOnly || !isBuilt) && hasFailed)
+        if (run.Template is { Setup: not null, CopyTarget: null } && (run.IsSetupOnly || !isBuilt) && hasFailed)
         {
             return end with { Cause = AttemptEndCause.SetupFailed, Message = $"the set-up failed: {end.Message}" };
         }
 
         if (run.IsSetupOnly && end.Cause == AttemptEndCause.Completed)
         {
-            return end with { Cause = AttemptEndCause.SetUp, Message = "The environment was built." };
+            return end with { Cause = CauseOf(run), Message = "The environment was built." };
         }
 
         return end.Cause == AttemptEndCause.ExitNonZero && MissingModule().IsMatch(end.Message)
             ? end with { Message = $"{end.Message}. {Remedy(run.Template)}" }
             : end;
     }
+
+    /// <summary>The cause of a set-up that has succeeded. A copy has nothing else to do, so it is complete.</summary>
+    public static AttemptEndCause CauseOf(RunSpec run) =>
+        run.Template.CopyTarget is null ? AttemptEndCause.SetUp : AttemptEndCause.Completed;
 
     private static string Remedy(TaskTemplate template) => template switch
     {

@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Health;
 using Lepton.Agent.Processes;
@@ -285,7 +286,7 @@ internal sealed class AttemptRun(
             Record();
             await preparation.FetchOnly(_stopped.Token);
             folder.AddToLog([LogMarks.InputsFetched]);
-            var end = EndWith(AttemptEndCause.SetUp, null, "The inputs were fetched.");
+            var end = EndWith(SetupEnd.CauseOf(assignment.Run), null, "The inputs were fetched.");
             return end with { LogBytes = await log.Complete(leaving) };
         }
         catch (Exception) when (_stopped.IsCancellationRequested)

@@ -135,6 +135,7 @@ internal sealed class AttemptInputs(
             try
             {
                 await cache.Fill(entry, Named(input), path => Fetch(input, entry, path, staging, cancel), cancel);
+                if (assignment.Run.Template.CopyTarget is { ToStore: true }) await Store(input, entry, staging, cancel);
             }
             catch (Exception failure) when (failure is DownloadRefusedException or InvalidDataException
                 or StoreUnavailableException or IOException)
@@ -171,6 +172,20 @@ internal sealed class AttemptInputs(
             FetchedOriginal = input.Region == node.Region ? null : bytes => Interlocked.Add(ref _remoteBytes, bytes),
         };
         await fetch.Fetch(FilesOf(input, path, manifest, cancel), cancel);
+    }
+
+    /// <summary>Uploads what the cache store lacks, also of an entry that the node had before.</summary>
+    private async Task Store(PinnedInput input, CacheEntry entry, Staging staging, CancellationToken cancel)
+    {
+        if (input.Outputs is not null || input.Region is null || input.Region == node.Region) return;
+        var manifest = Path.Combine(folder.Path, $"{input.ContentKey}.tsv");
+        if (input.Manifest is { } list && !File.Exists(manifest))
+        {
+            await staging.Artifacts.Fetch(list.Sha256, list.Region, manifest, $"list of the {Named(input)}", cancel);
+        }
+
+        var upload = new CopyUpload(data.For(assignment.Run.Tenant), assignment.Attempt, downloads.RetryLimit);
+        await upload.Complete(FilesOf(input, entry.Path, manifest, cancel), cancel);
     }
 
     private static Task FetchOutputs(

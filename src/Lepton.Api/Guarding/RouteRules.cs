@@ -46,6 +46,7 @@ internal static class RouteRules
         GET     api/v1/events                                       viewer
         GET     api/v1/watch                                        viewer
         GET     api/v1/timeline                                     viewer
+        GET     api/v1/datasets                                     viewer
         GET     api/v1/history                                      viewer
         GET     api/v1/cost                                         viewer
         GET     api/v1/feedback                                     viewer
@@ -102,6 +103,7 @@ internal static class RouteRules
         POST    api/v1/services/{name}:start                        submitter
         POST    api/v1/services/{name}:rollback                     submitter
         DELETE  api/v1/services/{name}                              submitter
+        POST    api/v1/datasets/copies                              submitter
         POST    api/v1/schedules                                    submitter
         POST    api/v1/schedules/{name}:pause                       submitter
         POST    api/v1/schedules/{name}:resume                      submitter

@@ -56,6 +56,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
             found.AddRange(ClusterChecks.All(regions, bridge => Same(bridge, version.Version)));
             found.AddRange(BucketChecks.All(regions));
+            if (regions.Length > 1) found.AddRange(await CacheChecks.All(lepton, cancel));
             found.AddRange(DatabaseChecks.All(regions));
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);

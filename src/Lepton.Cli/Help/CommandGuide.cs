@@ -86,6 +86,11 @@ internal static class CommandGuide
             "pools --region us-east",
             "clusters",
             "cost --by team,model --since 30d",
+            "data",
+            "data copy s3://corpus/books/ --to eu-west",
+            "data pin s3://corpus/books/ --in eu-west",
+            "data unpin s3://corpus/books/ --in eu-west",
+            "data drop s3://corpus/books/ --in eu-west",
         ]),
         ("Sign in and manage access",
         [

@@ -64,6 +64,15 @@ public sealed partial class HttpLepton
         return Get(query.ToString(), LeptonJson.Default.FleetTimeline, cancel);
     }
 
+    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
+        Get(new Query("api/v1/datasets").With("owner", owner).ToString(), LeptonJson.Default.PageDataSet, cancel);
+
+    public Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default)
+    {
+        var body = System.Text.Json.JsonSerializer.Serialize(change, LeptonJson.Default.CopyChange);
+        return Read(() => Post("api/v1/datasets/copies", body, null), LeptonJson.Default.CopyChanged, cancel);
+    }
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default)
     {

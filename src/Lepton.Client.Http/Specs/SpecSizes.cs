@@ -113,4 +113,8 @@ public sealed record SpecSplit
 /// <summary>A file, an object or a prefix that tasks read.</summary>
 /// <param name="Uri">A URI of a store, <c>file://</c> and an absolute path, or <c>artifact:</c> and a SHA-256.</param>
 /// <param name="Region">Where it lies.</param>
-public sealed record SpecInput(string Uri, string? Region = null);
+public sealed record SpecInput(string Uri, string? Region = null)
+{
+    /// <summary>Globs such as <c>*.safetensors</c>, which choose the files of an <c>hf://</c> folder.</summary>
+    public IReadOnlyList<string>? Include { get; init; }
+}

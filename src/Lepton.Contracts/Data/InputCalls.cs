@@ -36,7 +36,8 @@ internal static class InputCalls
 internal sealed record PinRequest(ImmutableArray<WantedInput> Inputs, bool IsDryRun, string[]? Within = null);
 
 /// <param name="IsSplit">Each object is wanted by itself, not as a file of a folder.</param>
-internal sealed record WantedInput(string Uri, bool IsSplit);
+/// <param name="Include">See <see cref="PinnedInput.Include"/>.</param>
+internal sealed record WantedInput(string Uri, bool IsSplit, string? Include = null);
 
 /// <param name="Refusal">Why the inputs cannot be used; null: each was found, in the order of the request.</param>
 internal sealed record PinAnswer(ImmutableArray<FoundInput> Inputs, string? Refusal = null);

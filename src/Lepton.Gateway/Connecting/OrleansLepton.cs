@@ -160,6 +160,12 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
         List(lepton => lepton.GetTimelineAsync(from, owner, cancel), cancel);
 
+    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
+        List(lepton => lepton.ListDataSetsAsync(owner, cancel), cancel);
+
+    public Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default) =>
+        List(lepton => lepton.ChangeCopyAsync(change, cancel), cancel);
+
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
         List(lepton => lepton.GetFeedbackAsync(from, filter, owner, cancel), cancel);

@@ -11,7 +11,7 @@ internal sealed class DataRouting(IReadOnlyList<FleetPicture.RegionAnswer> fleet
     /// <summary>The bytes that a group reads, by the region in which they lie. Files of machines never move.</summary>
     public static ImmutableArray<DataPlace> PlacesOf(TaskGroup group) =>
     [
-        .. group.Inputs.OrEmpty().Where(input => input.Version is not null)
+        .. group.Inputs.OrEmpty().Where(input => input is { Version: not null, Region: not null })
             .Select(input => new DataPlace(input.Region!.Value, input.SizeBytes))
             .Concat(group.Template.Places())
             .GroupBy(place => place.Region, place => (double)place.Bytes)
@@ -50,7 +50,7 @@ internal sealed class DataRouting(IReadOnlyList<FleetPicture.RegionAnswer> fleet
             var bar = uris.Count > 0 && ViewOf(to) is null ? RouteBar.Unheard
                 : !uris.All(uri => Lists(to, spec.Tenant, uri)) ? RouteBar.NoStore
                 : task.DataRequired && away.Count > 0 ? RouteBar.NotAllThere
-                : micros > task.MaxEgressUsdMicros ? RouteBar.TooDear
+                : micros - Saved(to.Region, spec.Tenant, task, IsPinned) > task.MaxEgressUsdMicros ? RouteBar.TooDear
                 : task.MaxEgressUsdMicros is not null && prices.Contains(null) ? RouteBar.NoPrice
                 : RouteBar.None;
             return micros == 0 ? new(to.Region, 0, bar) : new(to.Region, micros, bar)
@@ -59,6 +59,23 @@ internal sealed class DataRouting(IReadOnlyList<FleetPicture.RegionAnswer> fleet
                 SharedBy = ViewOf(to)?.Stores.OrEmpty().Any(store => store.IsCache) == true ? group.Count : 0,
             };
         }
+    }
+
+    /// <summary>The route without the price of the inputs of which its region has such a copy.</summary>
+    public DataRoute Less(DataRoute route, TenantId team, TaskTemplate task, Func<DataCopy, bool> counts) =>
+        route with { UsdMicros = Math.Max(0, route.UsdMicros - Saved(route.Region, team, task, counts)) };
+
+    /// <summary>Any other copy may be evicted before the task starts, so only a pinned one keeps a limit.</summary>
+    private static bool IsPinned(DataCopy copy) => copy.Stored is { IsPinned: true };
+
+    private long Saved(RegionId to, TenantId team, TaskTemplate task, Func<DataCopy, bool> counts)
+    {
+        var copies = fleet.Where(region => region.Region == to)
+            .SelectMany(region => ViewOf(region)?.Summary.DataCopies.OrEmpty() ?? []).Where(counts).ToList();
+        var saved = CachedInput.AllOf(task.Inputs, team)
+            .Where(input => input.IsFarFrom(to) && copies.Exists(copy => copy.Key == input.Key))
+            .Sum(input => PerGb(input.Region!.Value, to) * (input.SizeBytes / 1e9));
+        return (long)Math.Min(Math.Ceiling(saved ?? 0), 1L << 62);
     }
 
     private static RegionView? ViewOf(FleetPicture.RegionAnswer region) => region.View ?? region.Remembered?.View;

@@ -46,19 +46,20 @@ internal sealed class InputPinning(
         var whole = wanted.Exists(input => input.IsSplit) ? intake.Expand(spec, pins.Splits) : spec;
         var groups = spec.Groups.Zip(whole.Groups, (read, group) =>
         {
-            var inputs = group.Template.Inputs.Select(input => pins.Named[input.Uri] with { Name = input.Name });
+            var inputs = group.Template.Inputs
+                .Select(input => pins.Named[(input.Uri, input.Include)] with { Name = input.Name });
             group = group with { Template = group.Template with { Inputs = [.. inputs] } };
             var routes = routing.Routes(spec, group, [.. WantedBy(read).Select(input => input.Uri)]);
             return group with { Template = group.Template with { Routes = routes } };
         });
         spec = spec with { Groups = [.. groups] };
-        return (spec, InputNotes.Of(spec, withPrices: isDryRun));
+        return (spec, InputNotes.Of(spec, isDryRun ? routing : null));
     }
 
     public static IEnumerable<WantedInput> WantedBy(TaskGroup read) =>
     [
         .. read.Template.Inputs.OrEmpty().Where(input => ObjectUri.Parse(input.Uri) is not null)
-            .Select(input => new WantedInput(input.Uri, IsSplit: false)),
+            .Select(input => new WantedInput(input.Uri, IsSplit: false, input.Include)),
         .. read.Inputs.OrEmpty().Where(input => ObjectUri.Parse(input.Uri) is not null)
             .Select(input => new WantedInput(input.Uri, IsSplit: true)),
     ];

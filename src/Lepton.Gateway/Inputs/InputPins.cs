@@ -7,7 +7,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>What was found for each URI of a spec.</summary>
 internal sealed class InputPins
 {
-    public Dictionary<string, PinnedInput> Named { get; } = new(StringComparer.Ordinal);
+    public Dictionary<(string Uri, string? Include), PinnedInput> Named { get; } = [];
 
     public Dictionary<string, ImmutableArray<InputRef>> Splits { get; } = new(StringComparer.Ordinal);
 
@@ -23,8 +23,8 @@ internal sealed class InputPins
         var uris = Array.ConvertAll(objects, input => input.Uri);
         foreach (var (group, unpinned) in job.Groups.Zip(read.Groups))
         {
-            foreach (var input in group.Template.Inputs.OrEmpty()) pins.Named[input.Uri] = input;
-            foreach (var (uri, _) in InputPinning.WantedBy(unpinned).Where(input => input.IsSplit))
+            foreach (var input in group.Template.Inputs.OrEmpty()) pins.Named[(input.Uri, input.Include)] = input;
+            foreach (var (uri, _, _) in InputPinning.WantedBy(unpinned).Where(input => input.IsSplit))
             {
                 var at = Array.BinarySearch(uris, uri, StringComparer.Ordinal);
                 pins.Splits[uri] = at >= 0
@@ -36,12 +36,14 @@ internal sealed class InputPins
         return pins;
     }
 
-    public bool Has(WantedInput input) => input.IsSplit ? Splits.ContainsKey(input.Uri) : Named.ContainsKey(input.Uri);
+    public bool Has(WantedInput input) =>
+        input.IsSplit ? Splits.ContainsKey(input.Uri) : Named.ContainsKey((input.Uri, input.Include));
 
     /// <param name="lister">The region that has answered, and keeps the manifest.</param>
     public void Add(WantedInput input, FoundInput found, RegionId lister)
     {
-        var region = new RegionId(found.Region);
+        // The Hub is equally far from all regions.
+        RegionId? region = ObjectUri.Parse(input.Uri)?.Kind == StoreKind.Hub ? null : new RegionId(found.Region);
         if (input.IsSplit)
         {
             Splits[input.Uri] =
@@ -49,12 +51,13 @@ internal sealed class InputPins
         }
         else if (found.Manifest is not { } list)
         {
-            Named[input.Uri] = PinnedInput.Of("", found.Objects[0], region);
+            Named[(input.Uri, null)] = PinnedInput.Of("", found.Objects[0], region);
         }
         else
         {
-            Named[input.Uri] = new("", input.Uri)
+            Named[(input.Uri, input.Include)] = new("", input.Uri)
             {
+                Include = input.Include,
                 Manifest = new ArtifactRef(InputManifest.Name, lister, list.Sha256, list.SizeBytes),
                 Count = found.Count,
                 SizeBytes = found.SizeBytes,

@@ -21,7 +21,7 @@ internal sealed class OutputPinning(
         foreach (var text in job.Spec.Groups.SelectMany(g => g.Template.Inputs.OrEmpty()).Select(i => i.Uri).Distinct())
         {
             if (OutputUri.Parse(text) is not { } uri) continue;
-            var outputs = pins.Named.GetValueOrDefault(text)?.Outputs ?? KeptIn(job.ScheduledBy, uri)
+            var outputs = pins.Named.GetValueOrDefault((text, null))?.Outputs ?? KeptIn(job.ScheduledBy, uri)
                 ?? await FindOrKeep(job, uri, cancel);
             if (outputs.Residency is { } within && job.Spec.Residency?.Regions.All(within.Allows) != true)
             {
@@ -29,7 +29,7 @@ internal sealed class OutputPinning(
                     $"{uri} may be in {within}.", "Set placement.residency to these regions, or to some of them.");
             }
 
-            pins.Named[text] = new("", text)
+            pins.Named[(text, null)] = new("", text)
             {
                 Outputs = outputs,
                 Count = outputs.Files.Length,

@@ -24,6 +24,10 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public TimelineTopic Timeline => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources, Finder);
 
+    public DataSetTopic DataSets => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources);
+
+    public CopyTopic Copies => new(caller, state.Directory, state.Asker, state.Intake, Inputs);
+
     public EventTopic Events => new(caller, state.Directory, Peers, Own);
 
     public SiloTopic Silos => new(state.Directory, state.Grains, Peers);
@@ -131,11 +135,13 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         state.Asker,
         state.Fleet,
         Buddies,
-        new InputPinning(caller, state.Directory, state.Fleet, state.Intake, OutputPins, Settings.Pins),
+        Inputs,
         new ArtifactCheck(caller, state.Directory, state.Time, state.Intake, Settings.TeamArtifacts),
         new SetupResolver(state.Directory.Self, Settings.Contents),
         new OwnerCheck(state.Directory, state.Fleet, Finder),
         StartCheck);
+
+    private InputPinning Inputs => new(caller, state.Directory, state.Fleet, state.Intake, OutputPins, Settings.Pins);
 
     private OutputPinning OutputPins => new(state.Directory.Self, state.Asker, Finder, Served, Settings.Contents);
 

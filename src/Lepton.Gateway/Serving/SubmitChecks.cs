@@ -116,7 +116,7 @@ internal sealed class SubmitChecks(
         if (!InputPinning.IsNeeded(job.Spec)) return;
         if (await job.AcceptedBefore() is { } first)
         {
-            job.Note(InputNotes.Of(first, withPrices: false));
+            job.Note(InputNotes.Of(first, null));
             return;
         }
 

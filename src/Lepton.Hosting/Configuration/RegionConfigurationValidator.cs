@@ -236,7 +236,7 @@ public static class RegionConfigurationValidator
         for (var i = 0; i < links.Count; i++)
         {
             var (link, at) = (links[i], $"links[{i}]");
-            errors.Check(link.To != c.Region && c.Fleet.Any(f => f.Region == link.To), $"{at}.to", link.To, $"another region of the fleet ({Names(c)})");
+            errors.Check(link.To != c.Region && IsName(link.To), $"{at}.to", link.To, "the name of another region");
             errors.Check(links.Take(i).All(l => l.To != link.To), $"{at}.to", link.To, "each region once");
             errors.Check(link.RoundTripMs is >= 0 and <= 60_000, $"{at}.roundTripMs", link.RoundTripMs, "0 to 60,000 ms");
             errors.Check(link.MegabitPerSecond is > 0 and <= 10_000_000, $"{at}.megabitPerSecond", link.MegabitPerSecond, "more than 0, up to 10,000,000 Mbit/s");

@@ -6,7 +6,8 @@ namespace Lepton.Hosting;
 /// <summary>A prefix in an object store or on a web server that jobs may name.</summary>
 public sealed record StoreEntry
 {
-    /// <summary><c>s3://BUCKET/PATH/</c>, <c>az://CONTAINER/PATH/</c> or <c>https://HOST/PATH/</c>.</summary>
+    /// <summary><c>s3://BUCKET/PATH/</c>, <c>az://CONTAINER/PATH/</c>, <c>https://HOST/PATH/</c> or <c>hf://</c>.
+    /// </summary>
     public required string Prefix { get; init; }
 
     /// <summary>The region of the fleet in or near which the data lies; null: this one.</summary>
@@ -20,6 +21,9 @@ public sealed record StoreEntry
 
     /// <summary>The region keeps its copies of other regions' data there. No job may name it.</summary>
     public bool Cache { get; init; }
+
+    /// <summary>The size of a cache, beyond which the least recently used copies are evicted; null: none.</summary>
+    public long? Size { get; init; }
 
     /// <summary>The address of the service, as silos and nodes reach it; null: Amazon's.</summary>
     public string? Endpoint { get; init; }
@@ -47,6 +51,7 @@ public sealed record StoreEntry
             Teams = map.Texts("teams") ?? [],
             Writable = map.Flag("writable") ?? false,
             Cache = map.Flag("cache") ?? false,
+            Size = map.Size("size"),
             Endpoint = map.Text("endpoint"),
             S3Region = map.Text("s3Region"),
             AccessKey = SecretText.Read(map, "accessKey"),
@@ -66,8 +71,11 @@ public sealed record StoreEntry
             var root = ObjectUri.Parse(entry.Prefix);
             var isNew = root is null || entries.Take(index).All(other => ObjectUri.Parse(other.Prefix) != root);
             errors.Check(isNew, $"{at}.prefix", entry.Prefix, "a prefix of its own");
+            var isSized = entry.Size is null || entry is { Cache: true, Size: > 0 };
+            errors.Check(isSized, $"{at}.size", entry.Size, "more than 0, and only beside cache: true");
             if (!entry.Cache) continue;
-            var isOwn = entry is { Region: null, Teams: [], Writable: false } && root?.Kind != StoreKind.Https;
+            var isOwn = entry is { Region: null, Teams: [], Writable: false }
+                && root?.Kind is not (StoreKind.Https or StoreKind.Hub);
             errors.Check(isOwn, $"{at}.cache", true, "a bucket without region, teams and writable");
             var overlaps = entries.Where((_, i) => i != index).Any(other =>
                 other.Cache || (ObjectUri.Parse(other.Prefix) is { } part && root?.Holds(part) == true));
@@ -78,7 +86,7 @@ public sealed record StoreEntry
     internal void Check(string at, RegionConfigurationValidator.Found errors)
     {
         var root = ObjectUri.Parse(Prefix);
-        const string Wanted = "s3://, az:// or https://, a bucket or host, and a path that ends with a slash";
+        const string Wanted = "s3://, az:// or https://, a bucket or host, and a path that ends with a slash; or hf://";
         errors.Check(root is { IsPrefix: true, IsPlain: true }, $"{at}.prefix", Prefix, Wanted);
         foreach (var host in RedirectHosts)
         {
@@ -96,6 +104,16 @@ public sealed record StoreEntry
 
         var isWeb = Uri.TryCreate(Endpoint, UriKind.Absolute, out var url)
             && url is { Scheme: "http" or "https", UserInfo: "", Query: "" };
+        if (root?.Kind == StoreKind.Hub)
+        {
+            var isOwner = HubPath.Parse(root.Value.Key) is null;
+            errors.Check(isOwner, $"{at}.prefix", Prefix, "hf://, hf://OWNER/, hf://datasets/ or hf://datasets/OWNER/");
+            var isBare = this is { Writable: false, Region: null, S3Region: null, AccessKey: null, SecretKey: null };
+            errors.Check(isBare, $"{at}.prefix", Prefix, "no writable, region, s3Region or keys beside hf://");
+            errors.Check(isWeb || Endpoint is null, $"{at}.endpoint", Endpoint, "an http or https address");
+            return;
+        }
+
         var isAzure = root?.Kind == StoreKind.Azure;
         errors.Check(isWeb || (Endpoint is null && !isAzure), $"{at}.endpoint", Endpoint, "an http or https address");
         errors.Check(!isAzure || S3Region is null, $"{at}.s3Region", S3Region, "none beside az://");
@@ -116,7 +134,8 @@ public sealed record StoreEntry
     {
         Check("artifacts", errors);
         if (ObjectUri.Parse(Prefix) is not { } root) return;
-        var isBare = root.Kind != StoreKind.Https && this is { Region: null, Teams: [], Writable: false };
+        var isBare = root.Kind is StoreKind.S3 or StoreKind.Azure
+            && this is { Region: null, Teams: [], Writable: false, Size: null };
         errors.Check(isBare, "artifacts.prefix", Prefix, "s3:// or az://, without region, teams or writable");
         var isApart = !listed.Any(
             store => ObjectUri.Parse(store.Prefix) is { } other && (other.Holds(root) || root.Holds(other)));
@@ -127,5 +146,6 @@ public sealed record StoreEntry
         $"{Root}", new RegionId(Region ?? ownRegion), [.. Teams.Select(team => new TenantId(team))], Writable)
     {
         IsCache = Cache,
+        MaxBytes = Size,
     };
 }

@@ -1,27 +1,45 @@
 using Lepton.Contracts;
 using Lepton.Hosting.ObjectStores;
+using Lepton.Model;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Lepton.Hosting.Inputs;
 
-/// <summary>Removes the copies of inputs that have been unused for as long as artifacts are kept.</summary>
+/// <summary>Deletes the copies of inputs that the region has evicted, dropped or not used for long.</summary>
 internal sealed partial class CopySweeper(
-    InputCopies copies, RetentionOptions options, TimeProvider time, ILogger<CopySweeper> log, IRegionDuty? duty = null)
+    InputCopies copies,
+    IRegionGateway gateway,
+    RegionDirectory directory,
+    RetentionOptions options,
+    TimeProvider time,
+    ILogger<CopySweeper> log,
+    IRegionDuty? duty = null)
     : BackgroundService
 {
     /// <summary>Each sweep lists the whole cache, which a cloud charges for.</summary>
     private const int SweepsApart = 6;
 
+    private static readonly TimeSpan s_askEvery = TimeSpan.FromSeconds(10);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(options.SweepEvery * SweepsApart, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        var (removed, sweptAt) = (new HashSet<string>(StringComparer.Ordinal), time.GetUtcNow());
+        using var timer = new PeriodicTimer(s_askEvery, time);
+        while (copies.HasStore && await timer.WaitForNextTickAsync(stoppingToken))
         {
             if (duty is { IsMine: false }) continue;
+            var now = time.GetUtcNow();
+            var unusedSince = now - options.Artifacts - InputSigner.UrlLife;
+            var reply = await gateway.Ask(Address.Of(directory.Self), new ExpireCopies(unusedSince), stoppingToken);
+            if (reply is not CopiesKept inputs) continue;
+            removed.UnionWith(inputs.Removed);
+            if (inputs.Removed.IsEmpty && now - sweptAt < options.SweepEvery * SweepsApart) continue;
             try
             {
-                await copies.Sweep(time.GetUtcNow() - options.Artifacts - InputSigner.UrlLife, stoppingToken);
+                sweptAt = now;
+                await copies.Sweep(unusedSince, inputs with { Removed = [.. removed] }, stoppingToken);
+                removed.Clear();
             }
             catch (Exception e) when (e is StoreRefusedException or StoreUnavailableException or IOException
                 or UnauthorizedAccessException)

@@ -1,3 +1,4 @@
+using System.Text;
 using Lepton.Contracts;
 using Lepton.Hosting.ObjectStores;
 using Lepton.Model;
@@ -29,17 +30,24 @@ internal sealed partial class InputCopies(
             ? (ObjectUri.Parse(name.Prefix)!.Value.Below($"{directory.Self}/"), store)
             : null;
 
+    private readonly long? _maxBytes = stores.All.Keys.FirstOrDefault(store => store.IsCache)?.MaxBytes;
+
+    public bool HasStore => _cache is not null;
+
     /// <summary>A cache that fails costs money, but no task.</summary>
     /// <param name="batchBytes">What the node may fetch before it comes to this object.</param>
     public async Task<CopyOffer> Offer(
         RunningAttempt attempt, StoredObject original, long batchBytes, CancellationToken cancel)
     {
         if (_cache is not var (root, cache) || original.SizeBytes == 0) return CopyOffer.None;
+        var input = attempt.Run.Template.Inputs.OrEmpty().FirstOrDefault(one => CachedInput.IsKept(one)
+            && (one.IsFile ? original.Uri == one.Uri : original.Uri.StartsWith(one.Uri, StringComparison.Ordinal)));
+        if ((input?.SizeBytes ?? original.SizeBytes) > _maxBytes) return CopyOffer.None;
         var name = NameOf(attempt, original);
         try
         {
             // The claim comes first. A copy that is completed meanwhile is then either seen or still claimed.
-            NoteUse(name);
+            NoteUse(name, input is null ? null : CachedInput.KeyOf(attempt.Run.Tenant.Value, input.ContentKey));
             var isClaimed = await claims.Claim(name, attempt.Id, batchBytes, cancel);
             if (await cache.Find(root.Below(name), cancel) is not { } copy || copy.SizeBytes != original.SizeBytes)
             {
@@ -90,7 +98,8 @@ internal sealed partial class InputCopies(
     }
 
     /// <summary>Removes the copies that were last signed before a time. Returns how many.</summary>
-    public async Task<int> Sweep(DateTimeOffset unusedSince, CancellationToken cancel)
+    /// <param name="inputs">The large inputs whose objects stay or go whatever their age.</param>
+    public async Task<int> Sweep(DateTimeOffset unusedSince, CopiesKept inputs, CancellationToken cancel)
     {
         if (_cache is not var (root, cache)) return 0;
         var removed = 0;
@@ -100,8 +109,12 @@ internal sealed partial class InputCopies(
             if (name.Split('/') is not [_, var key] || !Sha256Hex.IsValid(key) || !root.Below(name).IsPlain) continue;
 
             // A copy whose note was lost with the data folder counts as used now.
-            if (!File.Exists(NoteOf(name))) NoteUse(name);
-            if (File.GetLastWriteTimeUtc(NoteOf(name)) >= unusedSince) continue;
+            if (!File.Exists(NoteOf(name))) NoteUse(name, null);
+            var readers = await File.ReadAllLinesAsync(NoteOf(name), cancel);
+            var isKept = readers.Any(inputs.Kept.Contains);
+            if (isKept) NoteUse(name, null);
+            var isUnused = File.GetLastWriteTimeUtc(NoteOf(name)) < unusedSince || readers.Any(inputs.Removed.Contains);
+            if (isKept || !isUnused) continue;
             await cache.Delete(root.Below(name), cancel);
             removed++;
         }
@@ -118,12 +131,19 @@ internal sealed partial class InputCopies(
 
     private string NoteOf(string name) => Path.Combine(folder.CopyNotes, name);
 
-    /// <summary>An object has no time of last use, so an empty file keeps it.</summary>
-    private void NoteUse(string name)
+    /// <summary>An object has no time of last use, so a file keeps it, and the inputs that have read it.</summary>
+    /// <remarks>The versions of a prefix share objects, and one version may be pinned.</remarks>
+    private void NoteUse(string name, string? input)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(NoteOf(name))!);
-        using var note = File.OpenHandle(NoteOf(name), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
-        File.SetLastWriteTimeUtc(note, time.GetUtcNow().UtcDateTime);
+        using var note = new FileStream(NoteOf(name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        using var reader = new StreamReader(note);
+        if (input is not null && !reader.ReadToEnd().Split('\n').Contains(input))
+        {
+            note.Write(Encoding.UTF8.GetBytes($"{input}\n"));
+        }
+
+        File.SetLastWriteTimeUtc(note.SafeFileHandle, time.GetUtcNow().UtcDateTime);
     }
 
     [LoggerMessage(LogLevel.Warning, "An input is read from its own region, because the cache store fails: {Why}")]

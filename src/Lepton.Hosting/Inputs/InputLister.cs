@@ -8,7 +8,7 @@ using static System.FormattableString;
 namespace Lepton.Hosting.Inputs;
 
 /// <summary>Looks up the inputs of a job in this region's stores, and keeps the manifests of its folders.</summary>
-internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts)
+internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts, HubTokens tokens)
 {
     private const int LookupsAtOnce = 16;
 
@@ -49,7 +49,14 @@ internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts)
                 $"{uri} lies in {region}, and the job's residency is {string.Join(", ", request.Within)}.");
         }
 
-        var all = await Objects(stores.All[name], uri, tally, cancel);
+        var all = await Objects(await tokens.Open(stores.All[name], team, cancel), uri, tally, cancel);
+        if (wanted.Include?.Split('\n').Select(glob => OutputPattern.OfKeys(glob, glob.EndsWith('/'))).ToList()
+            is { } globs && all.Count > 0)
+        {
+            all.RemoveAll(file => !globs.Exists(glob => glob.Matches(file.Uri[$"{uri}".Length..])));
+            if (all.Count == 0) throw new StoreRefusedException($"include matches no file of {uri}.");
+        }
+
         var files = ObjectNames.Files(uri, all, isFolder: uri.IsPrefix && !wanted.IsSplit);
         await ArchivedObjects.RequireNone(stores.All[name], files, cancel);
         var size = files.Sum(file => file.SizeBytes);

@@ -5,7 +5,8 @@ using Lepton.Model;
 namespace Lepton.Hosting.Inputs;
 
 /// <summary>Gives a running attempt short-lived URLs for what it has pinned, and for nothing else.</summary>
-internal sealed class InputSigner(StoreSet stores, PinnedObjects pinned, InputCopies copies, RegionDirectory directory)
+internal sealed class InputSigner(
+    StoreSet stores, PinnedObjects pinned, InputCopies copies, HubTokens tokens, RegionDirectory directory)
 {
     public static readonly TimeSpan UrlLife = TimeSpan.FromMinutes(15);
 
@@ -17,9 +18,20 @@ internal sealed class InputSigner(StoreSet stores, PinnedObjects pinned, InputCo
         var sources = await Sources(attempt, objects, cancel);
         var (signed, bytes) = (new SignedInput[objects.Length], objects.Sum(each => each.SizeBytes));
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
+        var opened = new Dictionary<IObjectStore, IObjectStore>();
+        foreach (var store in sources.Select(source => source.Store).Distinct())
+        {
+            opened[store] = await tokens.Open(store, attempt.Run.Tenant, cancel);
+        }
+
         await Parallel.ForAsync(0, objects.Length, options, async (i, stop) =>
         {
             var (uri, isRemote, store) = sources[i];
+            if (opened[store] is HubStore hub)
+            {
+                signed[i] = await hub.Sign(objects[i], stop);
+                return;
+            }
 
             // A worker reads only parts of a Parquet file, so it cannot make the region's copy.
             isRemote &= !(attempt.Run.Template.Map?.Items == MapItems.Parquet && attempt.Run.Template.Inputs.OrEmpty()

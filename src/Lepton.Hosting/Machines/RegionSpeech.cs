@@ -24,6 +24,8 @@ internal static class RegionSpeech
         [typeof(CancelOne)] = Anybody,
         [typeof(CancelSome)] = Anybody,
         [typeof(MoveTask)] = Anybody,
+        [typeof(OrderCopy)] = Anybody,
+        [typeof(ReleaseCopy)] = Anybody,
         [typeof(HoldNode)] = Anybody,
         [typeof(RepairNode)] = Anybody,
         [typeof(DescribeJob)] = Anybody,
@@ -56,6 +58,7 @@ internal static class RegionSpeech
         [typeof(AskReport)] = Anybody,
         [typeof(AskMoves)] = Anybody,
         [typeof(CarryOut)] = Anybody,
+        [typeof(BuyCopy)] = Anybody,
         [typeof(AskShares)] = Anybody,
         [typeof(GiveShares)] = Anybody,
         [typeof(AskSeat)] = Anybody,
@@ -118,7 +121,7 @@ internal static class RegionSpeech
             and not (DefineService or DescribeService or CompareService)
             and not (WishHolding or TellHolding or OpenMirror or RenewBuddyLease or KeepFiles)
             and not (StoreLedgerCopy or ReadLedgerCopy)
-            and not (ClaimList or BidList or GiveShares)
+            and not (ClaimList or BidList or GiveShares or OrderCopy or ReleaseCopy or BuyCopy)
         and not (Evacuate or ForceHolding);
 
     /// <summary>The region whose buddy jobs the speaker must hold to say this; null: it need hold none.</summary>

@@ -14,6 +14,7 @@ internal sealed class StoreSet(IReadOnlyList<StoreEntry> entries, string region,
     {
         StoreKind.S3 => new S3Store(entry, time),
         StoreKind.Azure => new AzureStore(entry, time),
+        StoreKind.Hub => new HubStore(entry),
         _ => new WebStore(entry),
     };
 

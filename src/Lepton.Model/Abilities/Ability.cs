@@ -10,6 +10,7 @@ internal static class Ability
     public const string Buddy = "durability:buddy";
     public const string Budget = "budget";
     public const string CheckpointFolder = "checkpoint:folder";
+    public const string Copy = "inputs:copy";
     public const string DisconnectPause = "disconnect:pause";
     public const string DisconnectRun = "disconnect:run";
     public const string EarlyStopping = "earlyStopping";
@@ -19,6 +20,7 @@ internal static class Ability
     public const string GangAddress = "gang:address";
     public const string GangKey = "gang:key";
     public const string GangRoles = "gang:roles";
+    public const string Hub = "inputs:hub";
     public const string Inputs = "inputs";
     public const string JobOutputs = "inputs:output";
     public const string Map = "map";

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Lepton.Model;
 
@@ -13,6 +15,28 @@ internal readonly record struct CachedInput(string Key, long SizeBytes)
 
     private const int ManyObjects = 256;
 
+    /// <summary>The region of the original; null if it lies in none.</summary>
+    public RegionId? Region { get; init; }
+
+    /// <summary>A number that all versions of a team's prefix share; 0 for a single object.</summary>
+    public ulong Source { get; init; }
+
+    public bool IsFarFrom(RegionId region) => Region is { } origin && origin != region;
+
+    public static CachedInput Of(PinnedInput input, TenantId team) =>
+        new(KeyOf(team.Value, input.ContentKey), input.SizeBytes)
+        {
+            Region = input.Region,
+            Source = input.Manifest is null ? 0 : BitConverter.ToUInt64(
+                SHA256.HashData(Encoding.UTF8.GetBytes($"{team}/{input.Uri}"))),
+        };
+
+    /// <summary>The space that an input takes in a node's cache. Each file of a folder may waste a block.</summary>
+    public static long SpaceOf(PinnedInput input) => input.SizeBytes + (input.IsFile ? 0 : input.Count * 4096L);
+
+    /// <summary>Whether a node keeps all of the input, and reports it.</summary>
+    public static bool IsKept(PinnedInput input) => !input.IsStreamed && IsReported(input);
+
     /// <summary>The object of a split is left out: a node's row would be written for each task.</summary>
     public static bool IsReported(PinnedInput input) => input.Name != "" && IsLarge(input);
 
@@ -24,7 +48,6 @@ internal readonly record struct CachedInput(string Key, long SizeBytes)
     public static ImmutableArray<CachedInput> AllOf(ImmutableArray<PinnedInput> inputs, TenantId team) =>
         inputs.IsDefaultOrEmpty ? [] :
         [
-            .. inputs.Where(input => !input.IsStreamed && IsReported(input))
-                .Select(input => new CachedInput(KeyOf(team.Value, input.ContentKey), input.SizeBytes)).Distinct(),
+            .. inputs.Where(IsKept).Select(input => Of(input, team)).DistinctBy(input => input.Key),
         ];
 }

@@ -5,6 +5,9 @@ internal enum StoreKind
     S3,
     Azure,
     Https,
+
+    /// <summary>The Hugging Face Hub. Its URIs have no bucket.</summary>
+    Hub,
 }
 
 /// <summary>An object or a prefix in a store: <c>s3://BUCKET/KEY</c>, <c>az://CONTAINER/KEY</c> or a URL.</summary>
@@ -12,7 +15,7 @@ internal enum StoreKind
 /// <param name="Key">As the store knows it. Only in a URL is it escaped.</param>
 internal readonly record struct ObjectUri(StoreKind Kind, string Bucket, string Key)
 {
-    private static readonly string[] s_schemes = ["s3://", "az://", "https://"];
+    private static readonly string[] s_schemes = ["s3://", "az://", "https://", "hf://"];
 
     public bool IsPrefix => Key is "" or [.., '/'];
 
@@ -41,6 +44,13 @@ internal readonly record struct ObjectUri(StoreKind Kind, string Bucket, string 
     {
         var kind = Array.FindIndex(s_schemes, scheme => text.StartsWith(scheme, StringComparison.OrdinalIgnoreCase));
         if (kind < 0) return null;
+        if ((StoreKind)kind == StoreKind.Hub)
+        {
+            var key = text[s_schemes[kind].Length..];
+            var isRepository = HubPath.Parse(key) is { Path: "" } && !key.EndsWith('/');
+            return new ObjectUri(StoreKind.Hub, "", isRepository ? $"{key}/" : key);
+        }
+
         var parts = text[s_schemes[kind].Length..].Split('/', 2);
         var isHost = (StoreKind)kind == StoreKind.Https;
         var isName = parts[0].Length > 0
@@ -55,5 +65,5 @@ internal readonly record struct ObjectUri(StoreKind Kind, string Bucket, string 
 
     public ObjectUri Below(string name) => this with { Key = Key + name };
 
-    public override string ToString() => $"{s_schemes[(int)Kind]}{Bucket}/{Key}";
+    public override string ToString() => $"{s_schemes[(int)Kind]}{Bucket}{(Kind == StoreKind.Hub ? "" : "/")}{Key}";
 }

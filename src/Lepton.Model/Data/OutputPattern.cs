@@ -26,6 +26,10 @@ internal sealed class OutputPattern
     /// <summary>As it stands in the spec.</summary>
     public string Text { get; }
 
+    /// <summary>A glob for keys below a prefix. One without a leading or inner slash matches at any depth.</summary>
+    public static OutputPattern OfKeys(string glob, bool withFolders) =>
+        new(glob.TrimEnd('/').Contains('/', StringComparison.Ordinal) ? glob : $"**/{glob}", withFolders);
+
     /// <summary>Does it name this file itself, and not by a glob or a folder?</summary>
     public bool Names(string name) => name == _clean;
 

@@ -31,6 +31,9 @@ internal sealed record PinnedInput([property: Id(0)] string Name, [property: Id(
     /// <summary>See <see cref="InputRef.PrefixLength"/>.</summary>
     [Id(581)] public int PrefixLength { get; init; }
 
+    /// <summary>The globs that choose the files of a prefix, one on each line; null: all files.</summary>
+    [Id(1200)] public string? Include { get; init; }
+
     /// <summary>The workers of a map fetch its objects one by one, so no node holds the whole prefix.</summary>
     public bool IsStreamed => Name == MapSpec.ObjectsInput;
 

@@ -12,5 +12,8 @@ internal sealed record SignedInput(string? Url = null, string Version = "", bool
     /// <summary>The URL names the region's copy, which costs no egress.</summary>
     public bool IsCopy { get; init; }
 
+    /// <summary>The token that the URL needs, which is a secret of the attempt's team; null if it needs none.</summary>
+    public string? Token { get; init; }
+
     public override string ToString() => nameof(SignedInput);
 }

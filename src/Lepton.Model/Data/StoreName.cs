@@ -17,6 +17,9 @@ internal sealed record StoreName(
     /// <summary>It holds all teams' copies of other regions' data, so no job may name it.</summary>
     [Id(200)] public bool IsCache { get; init; }
 
+    /// <summary>The size of a cache; null if it has no limit.</summary>
+    [Id(1200)] public long? MaxBytes { get; init; }
+
     public bool Takes(TenantId team) => !IsCache && (Teams.IsDefaultOrEmpty || Teams.Contains(team));
 
     /// <summary>The store of an input, if the team may read all of it and it lies in one region.</summary>

@@ -508,6 +508,9 @@ public sealed record RegionView(
     /// <summary>The nodes that are kept for waiting work; unset up to 0.4.0.</summary>
     [Id(1101)] internal ImmutableArray<HoldView> Holds { get; init; }
 
+    /// <summary>The contents of its cache store, with their URIs.</summary>
+    [Id(1200)] internal ImmutableArray<StoredCopy> StoredCopies { get; init; }
+
     /// <summary>See <see cref="RegionRow.EvacuationNumber"/>; null: its version stores no evacuation.</summary>
     [Id(260)] internal long? EvacuationNumber { get; init; }
 }

@@ -51,6 +51,9 @@ public sealed record NodeSpec(
     /// <summary>The keys of the large inputs in its cache that were used last, sorted.</summary>
     [Id(210)] internal ImmutableArray<string> CachedInputs { get; init; } = [];
 
+    /// <summary>The most that its input cache may hold; null if the agent does not say.</summary>
+    [Id(1200)] internal long? CacheBytes { get; init; }
+
     /// <summary>Its provider may take it back after a short notice.</summary>
     [Id(220)] internal bool IsSpot { get; init; }
 
@@ -67,7 +70,7 @@ public sealed record NodeSpec(
         && (Capacity, AgentVersion, DriverVersion, CudaVersion, Isolation, DevicesFault)
             == (other.Capacity, other.AgentVersion, other.DriverVersion, other.CudaVersion, other.Isolation, other.DevicesFault)
         && (Address, FirstPort, Ports, IsSpot) == (other.Address, other.FirstPort, other.Ports, other.IsSpot)
-        && (DrainsAt, UsableFor) == (other.DrainsAt, other.UsableFor)
+        && (DrainsAt, UsableFor, CacheBytes) == (other.DrainsAt, other.UsableFor, other.CacheBytes)
         && Devices.AsSpan().SequenceEqual(other.Devices.AsSpan())
         && Repairs.AsSpan().SequenceEqual(other.Repairs.AsSpan())
         && Abilities.AsSpan().SequenceEqual(other.Abilities.AsSpan())

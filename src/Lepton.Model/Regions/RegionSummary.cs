@@ -101,6 +101,11 @@ public sealed record RegionSummary(
 
     /// <summary>Its devices for people, set only in a view. <see cref="Devices"/> withholds whole nodes.</summary>
     [Id(1101)] internal ImmutableArray<DevicePool> ShownDevices { get; init; }
+
+    /// <summary>The large inputs that it has or is copying, by key. Unset if there are none.</summary>
+    [Id(1200)] internal ImmutableArray<DataCopy> DataCopies { get; init; }
+
+    [Id(1201)] internal bool HasCacheStore { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

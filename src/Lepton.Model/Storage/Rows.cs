@@ -430,6 +430,9 @@ public sealed record RegionRow : Row
     /// <summary>What the region withholds of each share. The keys name the last totals. Unset up to 0.4.0.</summary>
     [Id(1000)] internal ImmutableArray<ShareAmount> WithheldShares { get; init; }
 
+    /// <summary>The large inputs in the region's cache store.</summary>
+    [Id(1200)] internal ImmutableArray<StoredCopy> StoredCopies { get; init; }
+
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;
 

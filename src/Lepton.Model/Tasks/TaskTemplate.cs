@@ -218,6 +218,12 @@ public sealed record TaskTemplate
     /// <summary>Its spec names the <see cref="InputRef.Key"/> of its split.</summary>
     [Id(580)] internal bool UsesSplitKey { get; init; }
 
+    /// <summary>Set for a task that only copies its inputs.</summary>
+    [Id(1200)] internal CopyTarget? CopyTarget { get; init; }
+
+    /// <summary>It reads from the Hugging Face Hub.</summary>
+    internal bool ReadsHub => Inputs.OrEmpty().Any(input => ObjectUri.Parse(input.Uri)?.Kind == StoreKind.Hub);
+
     internal bool ReadsStores => SplitsObjects || !Inputs.IsDefaultOrEmpty;
 
     internal bool NeedsRoutes => ReadsStores || MaxEgressUsdMicros is not null;

@@ -36,4 +36,8 @@ internal sealed record MoveForecast(
     [property: Id(0)] string Model,
     [property: Id(1)] TimeSpan Left,
     [property: Id(2)] double Speed,
-    [property: Id(3)] bool OptimizesCost = false);
+    [property: Id(3)] bool OptimizesCost = false)
+{
+    /// <summary>See <see cref="WorkCount.DataSeconds"/>. Null from a coordinator of 0.4.0.</summary>
+    [Id(4)] public double? DataSeconds { get; init; }
+}

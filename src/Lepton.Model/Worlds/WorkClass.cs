@@ -70,6 +70,11 @@ public sealed record WorkCount(
 
     /// <summary>It has resumed and not yet reported its new rate.</summary>
     [Id(353)] internal bool AwaitsRate { get; init; }
+
+    /// <summary>The time and egress of bringing its data to other regions, in seconds; null if that is free.</summary>
+    [Id(1200)] internal ImmutableSortedDictionary<string, double>? DataSeconds { get; init; }
+
+    internal double DataSecondsTo(RegionId region) => DataSeconds?.GetValueOrDefault(region.Value) ?? 0;
 }
 
 /// <summary>Devices of one model in a region; of <see cref="WorkClass.Cpu"/>, its cores.</summary>
@@ -105,6 +110,9 @@ public sealed record WorldReport(
 
     /// <summary>False from a region of 0.3.0.</summary>
     [Id(6)] internal bool CanSwap { get; init; }
+
+    /// <summary>The copies that its jobs lack. Unset if there are none.</summary>
+    [Id(1200)] internal ImmutableArray<CopyDemand> CopyDemands { get; init; }
 }
 
 /// <summary>How many more thousandths of these devices, taken together, a queue may use.</summary>

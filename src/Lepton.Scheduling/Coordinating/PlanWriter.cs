@@ -100,7 +100,10 @@ internal static class PlanWriter
         var reason = Reason(picture, layout, move).ToString(CultureInfo.InvariantCulture);
         return new PlanMove(work.What, to.Region, 0, round, 0, 0, reason)
         {
-            Forecast = new(to.Devices, work.Left, picture.SpeedOf(move.Row, move.To), work.OptimizesCost),
+            Forecast = new(to.Devices, work.Left, picture.SpeedOf(move.Row, move.To), work.OptimizesCost)
+            {
+                DataSeconds = work.DataSecondsTo(to.Region),
+            },
         };
     }
 

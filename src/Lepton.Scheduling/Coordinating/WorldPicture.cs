@@ -104,9 +104,10 @@ internal sealed class WorldPicture
         return null;
     }
 
-    /// <summary>What having moved a row to a pool costs: work lost, the restart, the transfer and its egress.</summary>
+    /// <summary>What having moved a row to a pool costs: work lost, the restart, and transfers with egress.</summary>
     public double CostOf(int row, int pool) => _rows[row] is { IsMovable: true, Work: { } work } one && pool != one.Home
-        ? one.Pieces * (IdleSeconds(work) + (work.CheckpointBytes / GiB * PerGiB(one.Home, pool)))
+        ? one.Pieces * (IdleSeconds(work) + (work.CheckpointBytes / GiB * PerGiB(one.Home, pool))
+            + work.DataSecondsTo(_pools[pool].Region))
         : 0;
 
     /// <summary>What the optimiser charges for the same: the cost times the margin, rounded.</summary>
@@ -235,7 +236,10 @@ internal sealed class WorldPicture
         var home = _regions[_pools[row.Home].Region];
         double[] speeds = [.. _kinds.Select((_, kind) => SpeedOn(kind, row))];
         var moved = row.IsMovable ? row.Work : null;
-        var toll = moved is null ? 0 : _margin * row.Pieces * IdleSeconds(moved) / TollUnit;
+
+        // The price of data differs by region. The search pays the lowest, and the selection of moves the true one.
+        var data = moved?.DataSeconds?.Values.Min() ?? 0;
+        var toll = moved is null ? 0 : _margin * row.Pieces * (IdleSeconds(moved) + data) / TollUnit;
         return new WorldTask
         {
             Home = row.Home,

@@ -15,6 +15,9 @@ internal readonly record struct DataShares
 
     private DataShares(ImmutableArray<(RegionId Region, double Share)> shares) => _shares = shares;
 
+    /// <summary>The size of all that it reads.</summary>
+    public double Bytes { get; private init; }
+
     public static DataShares None => default;
 
     /// <summary>Regions that have some, the most first.</summary>
@@ -29,7 +32,8 @@ internal readonly record struct DataShares
         if (input is { } own) bytes[own] = inputBytes > 0 ? inputBytes : UnknownBytes;
         foreach (var place in places.OrEmpty()) bytes[place.Region] = bytes.GetValueOrDefault(place.Region) + place.Bytes;
         var sum = bytes.Values.Sum();
-        return sum <= 0 ? None : new([.. bytes.Where(b => b.Value > 0).Select(b => (b.Key, b.Value / sum)).OrderByDescending(b => b.Item2)]);
+        var shares = bytes.Where(b => b.Value > 0).Select(b => (b.Key, b.Value / sum)).OrderByDescending(b => b.Item2);
+        return sum <= 0 ? None : new([.. shares]) { Bytes = sum };
     }
 
     public double In(RegionId region)

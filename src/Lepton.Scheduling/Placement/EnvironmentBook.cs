@@ -10,20 +10,26 @@ internal sealed class EnvironmentBook
 
     private readonly Dictionary<string, int> _ready = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SortedDictionary<TaskId, NodeEntry>> _builds = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _inputs = new(StringComparer.Ordinal);
 
-    public bool IsReadySomewhere(string key) => _ready.ContainsKey(key);
+    /// <summary>How many nodes have each input.</summary>
+    public IReadOnlyDictionary<string, int> Inputs => _inputs;
+
+    /// <summary>The inputs in the region's cache store.</summary>
+    public ImmutableArray<StoredCopy> Stored { get; set; } = [];
+
+    public bool IsReadySomewhere(string key) => _ready.ContainsKey(key) || _inputs.ContainsKey(key);
+
+    /// <summary>Whether a node or the cache store has the input.</summary>
+    public bool IsInRegion(string key) => _inputs.ContainsKey(key) || Stored.Any(copy => copy.Key == key);
 
     /// <summary>The tasks whose attempts build this environment now, and their nodes.</summary>
     public IReadOnlyDictionary<TaskId, NodeEntry> BuildsOf(string key) => _builds.GetValueOrDefault(key, None);
 
     public void Respecify(NodeSpec? before, NodeSpec? after)
     {
-        foreach (var key in KeysOf(before))
-        {
-            if (--_ready[key] == 0) _ready.Remove(key);
-        }
-
-        foreach (var key in KeysOf(after)) _ready[key] = _ready.GetValueOrDefault(key) + 1;
+        Count(_ready, before?.Environments ?? [], after?.Environments ?? []);
+        Count(_inputs, before?.CachedInputs ?? [], after?.CachedInputs ?? []);
     }
 
     public void Begin(string key, TaskId task, NodeEntry node)
@@ -41,6 +47,13 @@ internal sealed class EnvironmentBook
         return node;
     }
 
-    private static ImmutableArray<string> KeysOf(NodeSpec? spec) =>
-        spec is null ? [] : spec.Environments.OrEmpty().AddRange(spec.CachedInputs.OrEmpty());
+    private static void Count(Dictionary<string, int> nodes, ImmutableArray<string> gone, ImmutableArray<string> come)
+    {
+        foreach (var key in gone.OrEmpty())
+        {
+            if (--nodes[key] == 0) nodes.Remove(key);
+        }
+
+        foreach (var key in come.OrEmpty()) nodes[key] = nodes.GetValueOrDefault(key) + 1;
+    }
 }

@@ -9,6 +9,7 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
 {
     private readonly Queue<(DateTimeOffset At, Capacity Demand, long DeviceMilli)> _recent = new();
     private Capacity _recentSum;
+    private ILookup<string, DataCopy>? _copies;
 
     public RegionId Region => region;
 
@@ -63,6 +64,18 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         ? Summary.HeldTeams.FirstOrDefault(state => state.Budget.Team == team)
         : null;
 
+    public IEnumerable<StoredCopy> StoredCopies =>
+        (Summary?.DataCopies ?? []).OrEmpty().Select(copy => copy.Stored).OfType<StoredCopy>();
+
+    public DataCopy? CopyOf(string key) =>
+        (_copies ??= (Summary?.DataCopies ?? []).OrEmpty().ToLookup(copy => copy.Key))[key].FirstOrDefault();
+
+    /// <summary>Whether it has a whole copy of a large input.</summary>
+    public bool Has(string key) => CopyOf(key)?.IsWhole == true;
+
+    private static IEnumerable<string> WholeCopies(RegionSummary summary) =>
+        summary.DataCopies.OrEmpty().Where(copy => copy.IsWhole).Select(copy => copy.Key);
+
     public void StartClocks(DateTimeOffset heard, DateTimeOffset acked) => (HeardAt, AckedAt) = (heard, acked);
 
     /// <summary>Takes in a summary unless a newer one is known. Either way it was heard. <paramref name="settle"/>: how long a delegation takes to show in it.</summary>
@@ -75,7 +88,9 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
                 Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities,
                 OpenQueues = summary.OpenQueues, Buddies = summary.Buddies, HeldTeams = summary.HeldTeams,
-                Rentable = summary.Rentable, Load = summary.Load, Strikes = summary.Strikes } != summary
+                Rentable = summary.Rentable, Load = summary.Load, Strikes = summary.Strikes,
+                DataCopies = summary.DataCopies } != summary
+            || !WholeCopies(Summary).SequenceEqual(WholeCopies(summary))
             || !Summary.Strikes.AsSpan().SequenceEqual(summary.Strikes.AsSpan())
             || !Summary.HeldTeams.AsSpan().SequenceEqual(summary.HeldTeams.AsSpan())
             || !Summary.OpenQueues.AsSpan().SequenceEqual(summary.OpenQueues.AsSpan())
@@ -94,7 +109,7 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
             (Quotas, news) = (quotas?.Count > 0 ? quotas : null, true);
         }
 
-        Summary = summary;
+        (Summary, _copies) = (summary, null);
         if (news) Changes++;
         while (_recent.TryPeek(out var sent) && sent.At < now - settle)
         {

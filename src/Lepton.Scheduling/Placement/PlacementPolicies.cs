@@ -28,6 +28,7 @@ internal static class PlacementPolicies
         new TakesTeam(),
         new SpotMarket(),
         new EndsInTime(),
+        new HoldsInputs(),
         new Ready(),
         new NotQuarantined(),
         new NotHeldBack(),

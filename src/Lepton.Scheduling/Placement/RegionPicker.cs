@@ -78,7 +78,7 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
     /// <summary>The region with most of what it reads, of those that have more than this one, and room.</summary>
     private Peer? NearerTo(TaskShape shape, int members, ImmutableArray<RegionId> not, DateTimeOffset now)
     {
-        var here = shape.Data.In(self);
+        var here = shape.Inputs.IsEmpty ? shape.Data.In(self) : shape.DataIn(self, ledger.Environments.IsInRegion);
         foreach (var (region, share) in shape.Data.All)
         {
             if (share <= here || region == self) break;

@@ -39,7 +39,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
         (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
-        Pinned = other.Pinned;
+        (Pinned, CacheBytes) = (other.Pinned, other.CacheBytes);
         Routes = other.Routes;
         Risk = other.Risk;
         CheckpointNodes = other.CheckpointNodes;
@@ -108,6 +108,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         .. NeedsDevices ? Inputs.Select(input => input.Key) : [],
     ];
 
+    /// <summary>The space that its large inputs take in a node's cache.</summary>
+    public long CacheBytes { get; private init; }
+
     private ImmutableArray<PinnedInput> Pinned { get; init; }
 
     /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
@@ -173,6 +176,14 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>Whether so many tasks that start together have several roles.</summary>
     public bool Differ(int members) => members > 1 && HasRoles;
+
+    /// <summary>The bytes of its large inputs of which a region has a copy, and not the original.</summary>
+    public long CopiedBytes(RegionId region, Func<string, bool> has) =>
+        Inputs.Where(input => input.IsFarFrom(region) && has(input.Key)).Sum(input => input.SizeBytes);
+
+    /// <summary>The share of what it reads that a region has, as the original or as a copy.</summary>
+    public double DataIn(RegionId region, Func<string, bool> has) =>
+        Math.Min(1, Data.In(region) + (Data.Bytes > 0 ? CopiedBytes(region, has) / Data.Bytes : 0));
 
     public bool Allows(RegionId region) => Allowed.Contains(region);
 
@@ -283,7 +294,12 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     private TaskShape Reading(ImmutableArray<PinnedInput> inputs) =>
         CachedInput.AllOf(inputs, Team) is [_, ..] large
-            ? new(this, $"inputs {string.Join(',', large.Select(input => input.Key))}") { Pinned = inputs }
+            ? new(this, $"inputs {string.Join(',', large.Select(input => input.Key))}")
+            {
+                Pinned = inputs,
+                CacheBytes = inputs.Where(CachedInput.IsKept).DistinctBy(input => input.ContentKey)
+                    .Sum(CachedInput.SpaceOf),
+            }
             : this;
 
     private bool IsBarredFrom(NodeEntry node)

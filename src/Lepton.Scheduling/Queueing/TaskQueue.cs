@@ -19,6 +19,8 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     private readonly LineClasses _classes = new();
     private readonly SortedDictionary<QueueKey, QueuedJob> _elastic = [];
     private readonly SortedDictionary<QueueKey, QueuedJob> _budgeted = [];
+    private readonly SortedDictionary<QueueKey, QueuedJob> _reading = [];
+    private readonly SortedDictionary<QueueKey, QueuedJob> _copying = [];
     private readonly SortedDictionary<QueueKey, QueuedJob> _spotDeadlines = [];
 
     /// <summary>Lines with at least one task, or of an own live job, in order, by queue.</summary>
@@ -28,6 +30,12 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
 
     /// <summary>Jobs with elastic tasks, in order.</summary>
     public IReadOnlyCollection<QueuedJob> Elastic => _elastic.Values;
+
+    /// <summary>Jobs with large inputs, in order.</summary>
+    public IReadOnlyCollection<QueuedJob> Reading => _reading.Values;
+
+    /// <summary>Jobs that only copy inputs, in order.</summary>
+    public IReadOnlyCollection<QueuedJob> Copying => _copying.Values;
 
     /// <summary>Jobs with a budget, in order.</summary>
     public IReadOnlyCollection<QueuedJob> Budgeted => _budgeted.Values;
@@ -75,6 +83,8 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
         var job = new QueuedJob(id, _specs.Name(spec.Name), _specs.Of(spec), submittedAt, _shapes);
         _jobs.Add(id, job);
         if (job.IsElastic) _elastic.Add(job.Key, job);
+        if (spec.Groups[0].Template.CopyTarget is not null) _copying.Add(job.Key, job);
+        else if (spec.Groups.Any(g => g.Template.Inputs.OrEmpty().Any(CachedInput.IsKept))) _reading.Add(job.Key, job);
         if (job.Spending is not null) _budgeted.Add(job.Key, job);
         if (job.Spot is not null) _spotDeadlines.Add(job.Key, job);
         var line = Line(spec.Queue, job.Key, spec.User);
@@ -89,6 +99,8 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
         if (!_jobs.Remove(id, out var job) || !_queues.TryGetValue(job.Spec.Queue, out var lines) || !lines.TryGet(job.Key, out var line)) return;
         _elastic.Remove(job.Key);
         _budgeted.Remove(job.Key);
+        _reading.Remove(job.Key);
+        _copying.Remove(job.Key);
         _spotDeadlines.Remove(job.Key);
         foreach (var waiting in line.Again.Values) _again.Remove(waiting.Task);
         line.CountFresh(-job.FreshCount);

@@ -24,6 +24,7 @@ public static class Rules
     public const string StaysPut = "what must not be stopped is not moved";
     internal const string NothingForHeldWork = "nothing is stopped or rented for held work";
     internal const string WholeCheckpoints = "no attempt starts from a partial checkpoint";
+    internal const string CopiesKeepResidency = "copies keep the residency of their readers";
     internal const string AbleAgents = "agents get only what they can run";
     internal const string LeasesHold = "leases hold through outages";
     internal const string OneHolder = "one holder an epoch";

@@ -12,6 +12,9 @@ internal sealed record RecordedWork(
 
     /// <summary>Whether several regions elect a coordinator.</summary>
     public bool HasCoordinator { get; init; } = true;
+
+    /// <summary>Null if inputs take no time.</summary>
+    public ReplayedData? Data { get; init; }
 }
 
 /// <summary>How long a task held its resources. A replay tells the planner only when the task has ended.</summary>

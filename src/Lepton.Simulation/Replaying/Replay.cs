@@ -22,6 +22,7 @@ internal sealed class Replay
     private readonly ReplayedReports _reports;
     private readonly ReplayedLedger? _ledger;
     private readonly OrderedDictionary<JobId, ReplayedJob> _jobs = [];
+    private readonly Dictionary<JobId, ReplayedJob> _copies = [];
     private readonly PriorityQueue<ReplayedAttempt, (DateTimeOffset, long)> _ends = new();
     private readonly TimerDelay _delay;
     private readonly DateTimeOffset _lastRelease;
@@ -39,15 +40,26 @@ internal sealed class Replay
     {
         (_work, _region, _delay) = (work, work.Region, delay);
         _fleet = new ReplayedFleet([work.Region, .. work.Peers], work.Jobs[0].ArrivedAt, work.HasCoordinator);
-        (_nodes, _reports) = (new ReplayedNodes(work.Nodes), new ReplayedReports(_fleet, seed));
+        (_nodes, _reports) = (new ReplayedNodes(work.Nodes, work.Data), new ReplayedReports(_fleet, seed));
         var hasQueues = work.Jobs.DistinctBy(job => job.Spec.Queue).Count() > 1;
         _ledger = hasQueues && work.Peers.IsEmpty ? new ReplayedLedger(Now) : null;
         _lastRelease = work.Jobs.SelectMany(job => job.Spec.Groups).Max(group => group.Template.StartAfter) ?? Now;
         foreach (var joined in _nodes.Join(Now)) _fleet.Tell(joined.Node.Region, joined);
+        if (work.Data is not { } data) return;
+        data.Begin(Now);
+        data.Changed = node => _fleet.Tell(node.Region, _nodes.Respecify(node, Now));
+        foreach (var (region, run) in data.Stored)
+        {
+            var store = _fleet.Regions.First(one => one.Books.Self == region).Books.Copies.Store;
+            store.Add(run.Template, run.Tenant, pins: false, new(Now, 1), new());
+        }
     }
 
     /// <summary>The jobs that have arrived, in the recorded order.</summary>
     public IReadOnlyList<ReplayedJob> Jobs => _jobs.Values;
+
+    /// <summary>The jobs that the regions have made to copy inputs.</summary>
+    public IReadOnlyCollection<ReplayedJob> Copies => _copies.Values;
 
     public ReplayedFleet Fleet => _fleet;
 
@@ -60,6 +72,7 @@ internal sealed class Replay
     {
         while (Now < until)
         {
+            _work.Data?.Advance(Now);
             while (NextJob is { } job && job.ArrivedAt <= Now) Submit(job);
             _reports.SendDue();
             while (NextEnd() <= Now) End(_ends.Dequeue());
@@ -99,7 +112,7 @@ internal sealed class Replay
 
     private DateTimeOffset? Next()
     {
-        var next = new[] { NextJob?.ArrivedAt, NextEnd(), _reports.Next }.Min();
+        var next = new[] { NextJob?.ArrivedAt, NextEnd(), _reports.Next, _work.Data?.Next() }.Min();
         if (next is null && Now - _changedAt > s_patience && Now > _lastRelease) return null;
         return new[] { next, _fleet.NextWake(_delay.After(Now - _changedAt)) }.Min();
     }
@@ -127,18 +140,38 @@ internal sealed class Replay
         Dispatch order => Place(order),
         StopMember stop => Stop(stop),
         SendBack back => Return(back),
+        SubmitJob copy => Accept(copy),
+        CancelJob cancel => Cancel(cancel.Job),
         ClaimOwnership => new SeatState(Epoch.None, []),
         GroupsEnded or CheckDelegation or CheckGuest or OwnerLost or DelegationLost => Ack.Done,
         _ => throw new InvalidOperationException($"A replay has no answer to {message.GetType().Name}."),
     };
 
+    private JobAccepted Accept(SubmitJob copy)
+    {
+        _copies.Add(copy.Job, new(copy.Job, new(copy.Spec, Now, [default])));
+        _fleet.Tell(copy.Job.Owner, _copies[copy.Job].Release(Now)!);
+        return new(copy.Job, 1, Replayed: false);
+    }
+
+    private Ack Cancel(JobId copy)
+    {
+        var task = JobOf(copy).Tasks[0];
+        if (task.Attempt is { Grant: not null } attempt) _fleet.Tell(attempt.Region, _nodes.Free(attempt, Now));
+        task.Attempt = null;
+        _fleet.Tell(copy.Owner, new JobClosed(copy));
+        return Ack.Done;
+    }
+
+    private ReplayedJob JobOf(JobId id) => _jobs.GetValueOrDefault(id) ?? _copies[id];
+
     private ReplayedAttempt? Find(AttemptId id) =>
-        _jobs[id.Task.Job].Tasks[id.Task.Index].Attempt is { } attempt && attempt.Id == id ? attempt : null;
+        JobOf(id.Task.Job).Tasks[id.Task.Index].Attempt is { } attempt && attempt.Id == id ? attempt : null;
 
     /// <summary>A guest gets two orders: its owner names the region, and that region names the node.</summary>
     private Reply Place(Dispatch order)
     {
-        var (job, id) = (_jobs[order.Run.Task.Job], new AttemptId(order.Run.Task, order.After + 1));
+        var (job, id) = (JobOf(order.Run.Task.Job), new AttemptId(order.Run.Task, order.After + 1));
         var task = job.Tasks[id.Task.Index];
         if (order.Node is null || order.Region == id.Task.Owner) task.Attempt = new(task, id, order.Region);
         if (Find(id) is not { } attempt) return new Refused(RefusalCode.AlreadyEnded, "The guest was stopped.");
@@ -148,20 +181,36 @@ internal sealed class Replay
             return new Dispatched(id);
         }
 
-        attempt.Grant = new Held(id, task.Template.Demand.Capacity) { Devices = order.Devices, Team = job.Spec.Tenant };
+        var onlyFetches = order.Run.IsSetupOnly && _work.Data is not null;
+        var demand = (onlyFetches ? order.Run.Template : task.Template).Demand.Capacity;
+        attempt.Grant = new Held(id, demand) { Devices = order.Devices, Team = job.Spec.Tenant };
         (attempt.Node, attempt.Gang, attempt.Price) = (node, order.Run.Gang, order.Rate);
         _ledger?.Count(job.Spec.Queue, task, 1, Now);
         _fleet.Tell(attempt.Region, _nodes.Grant(attempt, Now));
-        if (attempt.Gang is not { } gang)
+        if (onlyFetches)
         {
-            Start([attempt]);
+            _work.Data!.Bring([attempt], order.Run, () =>
+            {
+                attempt.Stop = task.Template.CopyTarget is null ? AttemptEndCause.SetUp : null;
+                EndAt(attempt, Now);
+            });
+        }
+        else if (attempt.Gang is not { } gang)
+        {
+            Fetch([attempt], order.Run);
         }
         else if (gang.Members.All(i => job.Tasks[i].Attempt is { Stop: null } member && gang.IsSameStart(member.Gang)))
         {
-            Start([.. gang.Members.Select(index => job.Tasks[index].Attempt!)]);
+            Fetch([.. gang.Members.Select(index => job.Tasks[index].Attempt!)], order.Run);
         }
 
         return new Dispatched(id);
+    }
+
+    private void Fetch(ReplayedAttempt[] members, RunSpec run)
+    {
+        if (_work.Data is { } data) data.Bring(members, run, () => Start(members));
+        else Start(members);
     }
 
     private void Start(ReplayedAttempt[] members)
@@ -208,7 +257,7 @@ internal sealed class Replay
 
     private void End(ReplayedAttempt attempt, SendBack? back = null)
     {
-        var (task, job, owner) = (attempt.Task, _jobs[attempt.Id.Task.Job], attempt.Id.Task.Owner);
+        var (task, job, owner) = (attempt.Task, JobOf(attempt.Id.Task.Job), attempt.Id.Task.Owner);
         if (attempt.Grant is not null)
         {
             _ledger?.Count(job.Spec.Queue, task, -1, Now);
@@ -232,10 +281,14 @@ internal sealed class Replay
                 waits = waits with { RestoreFrom = $"{saved}/checkpoint", Checkpoint = new(bytes) };
             }
 
+            var hasFetched = cause == AttemptEndCause.SetUp;
+            if (cause != AttemptEndCause.NotStarted) task.Setups = hasFetched ? task.Setups + 1 : 0;
+            waits = waits with { Setups = task.Setups, Node = hasFetched ? attempt.Node : null };
             _fleet.Tell(owner, waits with { Done = task.Done, SentBackFor = back?.Reason ?? default });
             return;
         }
 
+        if (task.Template.CopyTarget is not null) settled = settled with { Cause = AttemptEndCause.Completed };
         _fleet.Tell(attempt, settled with { Ran = task.Run.Completed ? task.Done.Kept : null });
         if (!job.End(attempt)) return;
         if (job.IsOver) _fleet.Tell(owner, new JobClosed(task.Id.Job));

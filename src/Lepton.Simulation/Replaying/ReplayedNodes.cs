@@ -5,7 +5,7 @@ using Lepton.Scheduling.Estimation;
 namespace Lepton.Simulation.Replaying;
 
 /// <summary>Stands in for the machines of nodes. They are always ready and grant every offer.</summary>
-internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> nodes)
+internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> nodes, ReplayedData? data = null)
 {
     private static readonly Epoch s_epoch = new(1);
 
@@ -15,7 +15,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
 
     public IEnumerable<NodeChanged> Join(DateTimeOffset now) => nodes.Select(node =>
     {
-        var spec = node.Spec with { Abilities = [Ability.GangAddress, Ability.GangRoles, .. node.Spec.Abilities] };
+        var spec = SpecOf(node.Id);
         return new NodeChanged(node.Id, s_epoch, 1, NodePhase.Ready, spec, true, [], [], now)
         {
             Devices = [.. spec.Devices.Select(d => new DeviceState(d.Uuid, DevicePhase.Healthy, s_epoch, now, null))],
@@ -25,6 +25,9 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
     /// <returns>Null if the node is in that state already.</returns>
     public NodeChanged? Cordon(NodeId node, bool isCordoned, DateTimeOffset now) =>
         (isCordoned ? _cordoned.Add(node) : _cordoned.Remove(node)) ? Change(node, [], [], now) : null;
+
+    public NodeChanged Respecify(NodeId node, DateTimeOffset now) =>
+        Change(node, [], [], now) with { Spec = SpecOf(node) };
 
     public NodeChanged Grant(ReplayedAttempt attempt, DateTimeOffset now) =>
         Change(attempt.Node, [attempt.Grant!], [], now);
@@ -39,6 +42,13 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
         var width = milli > 0 ? milli / DeviceAsk.Whole : members.Length;
         var count = members.DistinctBy(member => member.Node).Count();
         return [.. members.Select(ModelOf).Distinct().Select(model => new Allocation(model, count, width))];
+    }
+
+    private NodeSpec SpecOf(NodeId node)
+    {
+        var told = _specs[node].Abilities.Remove(Ability.Copy);
+        var spec = _specs[node] with { Abilities = [Ability.GangAddress, Ability.GangRoles, .. told] };
+        return data?.Describe(node, spec) ?? spec;
     }
 
     private string ModelOf(ReplayedAttempt attempt)

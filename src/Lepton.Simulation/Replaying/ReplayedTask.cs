@@ -21,6 +21,9 @@ internal sealed class ReplayedTask(TaskId id, RecordedRun run, TaskTemplate temp
 
     public WorkDone Done { get; private set; } = WorkDone.None;
 
+    /// <summary>How many of its last attempts have only fetched inputs.</summary>
+    public int Setups { get; set; }
+
     public DateTimeOffset ReadyAt { get; set; }
 
     public DateTimeOffset? FirstStartedAt => Started.FirstOrDefault()?.StartedAt;

@@ -10,7 +10,7 @@ internal sealed class BuddyWorkload(ulong seed, Fleet fleet, BuddyPlan plan)
 {
     private readonly Workload _workload = new(~seed, fleet.Without(plan.Doomed))
     {
-        Pipelines = fleet.HasSetups ? new Pipelines(~seed) : null,
+        Pipelines = fleet.HasSetups ? new Pipelines(~seed, fleet.Regions) : null,
     };
 
     private SeedStream _chance = SeedStream.For(seed, "buddy workload");

@@ -19,7 +19,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
 
     private readonly Workload _workload = new(world.Seed, fleet)
     {
-        Pipelines = fleet.HasSetups || world.Seed > FaultRates.PlainSeeds ? new Pipelines(world.Seed) : null,
+        Pipelines = fleet.HasSetups || world.Seed > FaultRates.PlainSeeds ? new(world.Seed, fleet.Regions) : null,
     };
     private readonly BuddyWorkload? _buddyJobs = fleet.Buddies is { } plan ? new(world.Seed, fleet, plan) : null;
     private readonly List<ClientJob> _jobs = [];

@@ -290,6 +290,9 @@ internal sealed class Fleet
         {
             Region = region,
             HasNoClaims = WithoutClaims.Contains(region),
+            Stores = dearer % 3 == 0
+                ? default
+                : [new("s3://copies/", region, [], false) { IsCache = true, MaxBytes = 2 * Pipelines.InputBytes }],
             Buddies = Buddies?.Buddies.GetValueOrDefault(region) ?? default,
             ChargeEvery = Budgets is null ? null : BudgetPlan.ChargeEvery,
             UsageHalfLife = Budgets is null ? default : TimeSpan.FromSeconds(30),

@@ -388,6 +388,8 @@ internal sealed class Host : SimProcess
             { EndedByDeadline: true } => (AttemptEndCause.LeaseExpired, $"The lease of {Node} ran out."),
             { MetFailedDisk: true } => (AttemptEndCause.NodeLost, FairBlame.DiskFailed),
             { ExitCode: > 0, FailsFetch: true } => (AttemptEndCause.Internal, "an input has changed"),
+            { Run.Template.CopyTarget: not null } =>
+                (shim.ExitCode == 0 ? AttemptEndCause.Completed : AttemptEndCause.ExitNonZero, ""),
             { ExitCode: 0, Run.IsSetupOnly: true } => (AttemptEndCause.SetUp, ""),
             { ExitCode: > 0, FailsSetup: true } => (AttemptEndCause.SetupFailed, "the set-up failed"),
             { ExitCode: 0 } => (AttemptEndCause.Completed, ""),

@@ -1,26 +1,37 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling;
 
 namespace Lepton.Simulation.World;
 
 /// <summary>Gives drawn jobs environments, inputs, early stopping and tolerated failures.</summary>
-internal sealed class Pipelines(ulong seed)
+internal sealed class Pipelines(ulong seed, ImmutableArray<RegionId> regions)
 {
+    /// <summary>An input of this size is too dear for a task to take to another region by itself.</summary>
+    public const long InputBytes = 400_000_000;
+
     /// <summary>The keys of an environment that no node can build, and of one that some nodes cannot.</summary>
     private const string Broken = "broken", Fragile = "fragile";
 
     private SeedStream _chance = SeedStream.For(seed, "pipelines");
     private SeedStream _inputs = SeedStream.For(seed, "inputs");
     private SeedStream _splits = SeedStream.For(seed, "splits");
+    private int _ownInputs;
 
     public static bool HasChanged(TaskTemplate template) => template.Inputs is [{ Object.Version: "0" }];
 
     public static bool Fails(string key, NodeId node) =>
         key == Broken || (key == Fragile && node.ToString().Sum(c => c) % 3 == 0);
 
-    public JobSpec Add(JobSpec spec) => spec with { Groups = [.. spec.Groups.Select(Add)] };
+    public JobSpec Add(JobSpec spec) => spec with { Groups = [.. spec.Groups.Select(Add).Select(WithRoutes)] };
 
     private static InputRef ObjectOf(int index) => new($"s3://corpus/{index}", null, 1L << 30) { Version = "1" };
+
+    /// <summary>A job is refused unless its inputs are pinned, and have routes.</summary>
+    private TaskGroup WithRoutes(TaskGroup group) => !group.Template.NeedsRoutes ? group : group with
+    {
+        Template = group.Template with { Routes = [.. regions.Select(to => new DataRoute(to, 0, RouteBar.None))] },
+    };
 
     private TaskGroup Add(TaskGroup group)
     {
@@ -38,8 +49,9 @@ internal sealed class Pipelines(ulong seed)
 
         if (_inputs.Chance(0.5))
         {
-            var stored = new StoredObject("s3://corpus/model", 1L << 30, $"{_inputs.Next(8)}");
-            template = template with { Inputs = [PinnedInput.Of("model", stored, null)] };
+            var version = _inputs.Chance(0.5) ? _inputs.Next(8) : 8 + _ownInputs++;
+            var stored = new StoredObject("s3://corpus/model", InputBytes, $"{version}");
+            template = template with { Inputs = [PinnedInput.Of("model", stored, regions[version % regions.Length])] };
         }
 
         if (!isPlain || group.Count == 1) return group with { Template = template };

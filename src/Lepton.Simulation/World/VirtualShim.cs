@@ -45,7 +45,7 @@ internal sealed class VirtualShim
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
         FailsFetch = Pipelines.HasChanged(run.Template);
         FailsSetup = run.Template.Setup is { Key: var key } && !host.Has(key) && Pipelines.Fails(key, host.Node);
-        exit = FailsSetup || FailsFetch ? 1 : run.IsSetupOnly ? 0 : exit;
+        exit = FailsSetup || FailsFetch ? 1 : run is { IsSetupOnly: true, Template.CopyTarget: null } ? 0 : exit;
         if (run.IsSetupOnly && !devices.IsDefaultOrEmpty)
         {
             world.Violate(Rules.HardRules, $"{attempt} holds devices while it only builds.", $"{attempt.Task}");

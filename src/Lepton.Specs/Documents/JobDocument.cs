@@ -107,6 +107,9 @@ public sealed record InputDocument
 
     public long? SizeBytes { get; init; }
 
+    /// <summary>The globs that choose the files of an <c>hf://</c> folder; null: all.</summary>
+    public ValueList<string>? Include { get; init; }
+
     /// <summary>The version to which the submit has pinned an object. No text gives it.</summary>
     internal string? Version { get; init; }
 

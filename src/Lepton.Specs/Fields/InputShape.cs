@@ -11,12 +11,15 @@ internal sealed class InputShape : Shape<InputDocument>
     private static readonly ObjectShape<InputDocument> Full =
         new ObjectShape<InputDocument>(() => new(), "uri") { Check = Check }
         .Field("uri", InputUris.Shape, d => d.Uri, (d, v) => d with { Uri = v },
-            "An object of s3://, az:// or https://, or a prefix that ends with a slash. For a split also file:// and "
-            + "an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a "
-            + "SHA-256. Outside a split also output:TASK:PATH, a file or folder that another job has written.")
+            "An object of s3://, az://, https:// or hf://, or a prefix that ends with a slash. For a split also "
+            + "file:// and an absolute path (file://./path: beside the spec file, when submitted by the CLI), or "
+            + "artifact: and a SHA-256. Outside a split also output:TASK:PATH, a file or folder that another job has "
+            + "written.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
             "Where it is stored. A file with a region is read only there: its tasks run in that region.",
             Places.Job | Places.JobTask)
+        .Field("include", SplitFilter.Globs, d => d.Include, (d, v) => d with { Include = v },
+            "Globs for the files of an hf:// folder that are wanted, such as *.safetensors. The default is all.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
             "Size, such as 412GiB; counts when the data would have to move.", Places.None)
         .Field("sizeGiB", new DecimalShape("a number of GiB", 0, SpecLimits.InputBytes >> 30), _ => null,
@@ -43,6 +46,10 @@ internal sealed class InputShape : Shape<InputDocument>
         var isStored = Model.ObjectUri.Parse(node.Find("uri")?.Value.Text ?? "") is not null;
         if (isStored && node.Find("region") is { } region)
             scope.Add(region.Mark, "the region file says where a store lies.", "Remove region.");
+        var isHubFolder = Model.ObjectUri.Parse(node.Find("uri")?.Value.Text ?? "")
+            is { Kind: Model.StoreKind.Hub, IsPrefix: true };
+        if (!isHubFolder && node.Find("include") is { } include)
+            scope.Add(include.Mark, "include chooses files of an hf:// folder.", "Remove it, or use split.include.");
         var isOutput = Model.OutputUri.Parse(node.Find("uri")?.Value.Text ?? "") is not null;
         if (isOutput && node.Find("region") is { } given)
             scope.Add(given.Mark, "an output lies where its task ran.", "Remove region.");

@@ -33,7 +33,7 @@ internal static class InputUris
         return parsed.Scheme == DataScheme.Unknown
             ? new TextProblem(
                 $"uses {Words.Shown(parsed.SchemeText)}, which is not supported by this server.",
-                "Use `s3://`, `az://`, `https://`, `file://` or `artifact:`.")
+                "Use `s3://`, `az://`, `https://`, `hf://`, `file://` or `artifact:`.")
             : new TextProblem(
                 "is not a URI.", $"Did you mean 'file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}'?");
     }
@@ -45,6 +45,8 @@ internal static class InputUris
     private static TextProblem? CheckStored(ObjectUri uri) => uri switch
     {
         { Kind: StoreKind.Https, IsPrefix: true } => new("is a prefix, which no web server lists.", "Name each file."),
+        { Kind: StoreKind.Hub } when HubPath.Parse(uri.Key) is null =>
+            new("names no model or data set.", "Write hf://OWNER/REPO or hf://datasets/OWNER/REPO."),
         { IsPlain: false } => new(
             "has an empty, . or .. part, a backslash or a query.", "Write the path as the store has it."),
         _ => null,

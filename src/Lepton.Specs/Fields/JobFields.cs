@@ -46,6 +46,7 @@ internal static class JobFields
     private static readonly ListShape<InputDocument> InputList = new(new InputShape(), 1, SpecLimits.Inputs, "inputs")
     {
         Single = uri => uri.Kind == NodeKind.Text ? new(NodeKind.List, uri.Mark) { Items = [uri] } : null,
+        TakesOneMap = true,
     };
 
     private static readonly MapShape<ValueList<InputDocument>> Inputs =

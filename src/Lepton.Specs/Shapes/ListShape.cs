@@ -13,10 +13,14 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
     /// <summary>What a text that stands in place of the list comes to; null, or a null answer: it is refused.</summary>
     public Func<SpecNode, SpecNode?>? Single { get; init; }
 
+    /// <summary>A map may stand in place of a list that holds only it.</summary>
+    public bool TakesOneMap { get; init; }
+
     public override bool TryRead(SpecNode node, Scope scope, [MaybeNullWhen(false)] out ValueList<T> value)
     {
         value = null;
         if (node.IsScalar && Single?.Invoke(node) is { } list) node = list;
+        if (TakesOneMap && node.Kind == NodeKind.Map) node = new(NodeKind.List, node.Mark) { Items = [node] };
         if (node.Kind != NodeKind.List)
         {
             var items = node.IsScalar && node.Text.Contains(',', StringComparison.Ordinal)
@@ -64,7 +68,7 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
         if (least > 0) schema["minItems"] = least;
         if (Unique) schema["uniqueItems"] = true;
         if (Single is not null) schema["type"] = new JsonArray("array", "string");
-        return schema;
+        return TakesOneMap ? new() { ["anyOf"] = new JsonArray(schema, item.Schema(scope)) } : schema;
     }
 
     /// <summary>One value without brackets; what holds a comma was probably meant as several.</summary>

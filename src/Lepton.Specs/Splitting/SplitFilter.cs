@@ -12,6 +12,11 @@ internal static class SplitFilter
     public static ValueList<InputDocument>? Apply(
         SplitDocument? split, ValueList<InputDocument>? list, SpecPath task, SplitScope scope)
     {
+        if (list?.Any(input => input.Include is not null) == true)
+        {
+            scope.Add(task.Field("split"), "is by an input with include.", "Move the globs to split.include.");
+        }
+
         if (split is null or { Include: null, Exclude: null }) return list;
         var path = task.Field("split").Field(split.Include is null ? "exclude" : "include");
         if (list?.FirstOrDefault(input => input.PrefixLength > 0) is not { } first)
@@ -22,8 +27,8 @@ internal static class SplitFilter
         }
 
         // Spark writes folders with names such as table.csv, whose markers *.csv must not include.
-        var include = split.Include?.Select(glob => PatternOf(glob, withFolders: glob.EndsWith('/'))).ToList();
-        var exclude = split.Exclude?.Select(glob => PatternOf(glob, withFolders: true)).ToList();
+        var include = split.Include?.Select(glob => OutputPattern.OfKeys(glob, glob.EndsWith('/'))).ToList();
+        var exclude = split.Exclude?.Select(glob => OutputPattern.OfKeys(glob, withFolders: true)).ToList();
         ValueList<InputDocument> kept = [.. list.Where(input => input.PrefixLength == 0 || Passes(KeyOf(input)))];
         if (kept.Count > 0) return kept;
         scope.Add(
@@ -38,9 +43,6 @@ internal static class SplitFilter
 
     public static string KeyOf(InputDocument input) =>
         new InputRef(input.Uri, null, 0) { PrefixLength = input.PrefixLength }.Key;
-
-    private static OutputPattern PatternOf(string glob, bool withFolders) =>
-        new(glob.TrimEnd('/').Contains('/', StringComparison.Ordinal) ? glob : $"**/{glob}", withFolders);
 
     private static TextProblem? Check(string glob, Scope scope) =>
         glob.Trim('/') is "" or ['!', ..] || glob.AsSpan().ContainsAny("[{\\")

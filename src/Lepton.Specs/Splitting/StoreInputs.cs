@@ -40,7 +40,10 @@ internal sealed class StoreInputs(JobDocument document, SplitScope scope, SpecCo
 
         void Add(string name, ValueList<InputDocument> list, SpecPath owner)
         {
-            if (list is [var one] && CanBeNamed(one)) named[name] = new(name, one.Uri);
+            if (list is [var one] && CanBeNamed(one))
+            {
+                named[name] = new(name, one.Uri) { Include = one.Include is { } all ? string.Join('\n', all) : null };
+            }
             else
             {
                 scope.Add(

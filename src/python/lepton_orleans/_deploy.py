@@ -65,7 +65,7 @@ def serve(
     args: Sequence[str] | None = None,
     regions: Sequence[str] | None = None,
     labels: Mapping[str, str] | None = None,
-    inputs: Mapping[str, str | File | Folder | Run[Any]] | None = None,
+    inputs: Mapping[str, str | dict[str, Any] | File | Folder | Run[Any]] | None = None,
     folder: StrPath | None = ".",
     include: Iterable[StrPath] = (),
     setup: str | Mapping[str, Any] | None = "auto",
@@ -119,7 +119,7 @@ def _uri(name: str, value: object) -> object:
         value = result if isinstance(result, File | Folder) else value.outputs
     if isinstance(value, File | Folder) and value._stored and value._stored.task:
         return f"output:{value._stored.task}" + ("" if value._name == "." else f":{value._name}")
-    if not isinstance(value, str | list):
+    if not isinstance(value, str | list | dict):
         hint = "Give a URI, a run, or a file or folder that a run has returned. Local files travel in the folder."
         raise LeptonError(f"inputs.{name}: {value!r} is not an output of a job.", hint, "InvalidSpec")
     return value

@@ -56,7 +56,7 @@ class Options(TypedDict, total=False):
     optimize: str
     estimate: Mapping[str, Any]
     labels: Mapping[str, str]
-    inputs: Mapping[str, str]
+    inputs: Mapping[str, str | dict[str, Any]]
     volumes: Sequence[str]
     outputs: str | Sequence[str]
     outputs_to: str

@@ -50,6 +50,9 @@ public sealed partial class FakeLepton
         return Task.FromResult(PageOf<FleetEvent>([.. Events], filter.Limit, filter.Cursor));
     }
 
+    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
+        Task.FromResult(new Page<DataSet> { Items = [], Total = 0, Truncated = false });
+
     public Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default)
     {
         Fail();

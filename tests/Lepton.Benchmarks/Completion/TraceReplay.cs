@@ -37,6 +37,12 @@ internal sealed record TraceReplay(string Policy)
 
     public bool HasNoClaims { get; init; }
 
+    /// <summary>Null if the jobs read no data.</summary>
+    public TraceInputs? Inputs { get; init; }
+
+    /// <summary>The regions treat inputs by the rules of 0.4.0.</summary>
+    public bool FetchesAfterPlacement { get; init; }
+
     /// <summary>The share of jobs that is submitted to the first region; null: all regions get the same.</summary>
     public double? Skew { get; init; }
 
@@ -47,10 +53,13 @@ internal sealed record TraceReplay(string Policy)
     {
         ImmutableArray<RegionId> fleet = [.. trace.Cluster.Select(RegionOf).Distinct()];
         var jobs = trace.Jobs.Select((job, i) => JobOf(job) with { Owner = fleet[OwnerOf(i, fleet.Length)] });
+        Inputs?.NextDay();
+        jobs = jobs.Select((job, i) => Inputs?.AddTo(job, i, fleet) ?? job);
         var work = new RecordedWork(SettingsOf(fleet[0], fleet), [.. trace.Cluster.SelectMany(NodesOf)], [.. jobs])
         {
             Peers = [.. fleet.Skip(1).Select(region => SettingsOf(region, fleet))],
             HasCoordinator = HasCoordinator,
+            Data = Inputs?.Data,
         };
         var longest = HasRegionPerModel ? s_summaryEvery : TimeSpan.FromMinutes(10);
         TimerDelay delay = HasExactTimers ? new(default, 0, longest) : new(TimeSpan.FromSeconds(10), 0.5, longest);
@@ -79,16 +88,21 @@ internal sealed record TraceReplay(string Policy)
     {
         var order = Policy == "fifo" ? QueueOrder.Fifo : QueueOrder.ShortestFirst;
         var mode = HasCoordinator || IsAutomatic ? RebalancingMode.Automatic : RebalancingMode.Off;
+        var megabit = 1000 * (Inputs?.Gigabit ?? 1);
         return new RegionSettings
         {
             Region = region,
             Fleet = fleet,
             HasNoClaims = HasNoClaims,
+            FetchesAfterPlacement = FetchesAfterPlacement,
+            Stores = Inputs is null ? default : [new("s3://copies/", region, [], false) { IsCache = true }],
             Queues = [new QueueSettings { Name = QueueSettings.DefaultName, Order = order }],
             Rebalancing = new() { Mode = mode, Within = RebalancingMode.Off },
             RegionBeatEvery = s_summaryEvery,
-            Links = new([.. fleet.Remove(region).Select(to => new Link(region, to, 80, 1000, EgressUsdMicrosPerGb))]),
+            Links = new([.. fleet.Remove(region).Select(LinkTo)]),
         };
+
+        Link LinkTo(RegionId to) => new(region, to, 80, megabit, EgressUsdMicrosPerGb);
     }
 
     private IEnumerable<(NodeId, NodeSpec)> NodesOf(NodeGroup group) => Enumerable.Range(0, group.Nodes).Select(node =>

@@ -35,13 +35,16 @@ internal static class CompletionVerb
     private static readonly Option<bool> s_noTotals = new("--no-totals") { Description = "programs report no total" };
     private static readonly Option<bool> s_exact = new("--exact-timers") { Description = "delays no timer; slow" };
     private static readonly Option<string?> s_starts = new("--starts") { Description = "file that lists all starts" };
+    private static readonly Option<bool> s_inputs = new("--inputs") { Description = "jobs read large data sets" };
+    private static readonly Option<int> s_gigabit = Number("--gbit", 5, "the rate of links, with --inputs");
+    private static readonly Option<string[]> s_rules = Names("--rules", ["current", "0.4.0"]);
 
     public static Command Create()
     {
         var command = new Command("completion", "Completion times on the traces of Sia, Pollux and Shockwave")
         {
             s_data, s_workloads, s_suite, s_policy, s_first, s_regions, s_checkpoint, s_seed, s_noTotals, s_exact,
-            s_starts, s_skew, s_gb, s_mode,
+            s_starts, s_skew, s_gb, s_mode, s_inputs, s_gigabit, s_rules,
         };
         command.SetAction(Run);
         return command;
@@ -72,6 +75,7 @@ internal static class CompletionVerb
             throw new UsageException("--skew and --mode need --regions.");
         }
 
+        if (regions == 1 && parse.GetValue(s_inputs)) throw new UsageException("--inputs needs --regions.");
         var (policies, suites) = (Chosen(parse, s_policy, TraceReplay.Policies), ReadSuites(parse));
         var starts = parse.GetValue(s_starts) is { } path ? new StartsFile(path) : null;
         foreach (var ((suite, traces), policy) in suites.SelectMany(_ => policies, ValueTuple.Create))
@@ -87,10 +91,44 @@ internal static class CompletionVerb
                 CheckpointBytes = parse.GetValue(s_gb) * 1_000_000_000L,
             };
             var chosen = traces.Take(parse.GetValue(s_first) ?? traces.Count).ToList();
-            if (regions == 1) Measure(suite, chosen, replay, starts, "default");
+            if (parse.GetValue(s_inputs)) WithInputs(suite, chosen, replay, parse);
+            else if (regions == 1) Measure(suite, chosen, replay, starts, "default");
             else Compare(suite, regions == 3 ? chosen : Trace.Spread(chosen, regions), replay, starts, modes);
         }
     }
+
+    /// <summary>Prints what data gravity costs a fleet, by the current rules and by those of 0.4.0.</summary>
+    private static void WithInputs(string suite, List<Trace> traces, TraceReplay fleet, ParseResult parse)
+    {
+        var (gigabit, regions) = (parse.GetValue(s_gigabit), parse.GetValue(s_regions));
+        var modes = parse.GetValue(s_mode) is null or [] ? ["default"] : Chosen(parse, s_mode, s_modes);
+        if (regions != 3) traces = Trace.Spread(traces, regions);
+        var alone = fleet with { HasRegionPerModel = false, Inputs = new(gigabit) };
+        var one = Measure(suite, traces, alone, null, "one-region");
+        var allRules = Chosen(parse, s_rules, ["current", "0.4.0"]);
+        foreach (var (mode, rules) in modes.SelectMany(_ => allRules, ValueTuple.Create))
+        {
+            var inputs = new TraceInputs(gigabit);
+            var replay = InMode(fleet, mode) with { Inputs = inputs, FetchesAfterPlacement = rules != "current" };
+            var (mean, p99) = Measure(suite, traces, replay, null, rules == "current" ? mode : $"{mode}-{rules}");
+            Print("region_price", mean / one.Mean, "ratio");
+            Print("p99_ratio", p99 / one.P99, "ratio");
+            Print("egress_tb", inputs.Data.EgressBytes / 1e12 / traces.Count, "TB");
+            Print("gpu_hours_held", inputs.Data.HeldGpuSeconds / 3600 / traces.Count, "h");
+            Print("gpu_hours_held_crossing", inputs.Data.CrossingGpuSeconds / 3600 / traces.Count, "h");
+
+            void Print(string metric, double value, string unit) => Figure.Print(
+                "completion", metric, value, unit, ("suite", suite), ("policy", fleet.Policy), ("regions", regions),
+                ("mode", mode), ("rules", rules), ("gbit", gigabit), ("workloads", traces.Count));
+        }
+    }
+
+    private static TraceReplay InMode(TraceReplay fleet, string mode) => fleet with
+    {
+        HasCoordinator = mode == "automatic",
+        IsAutomatic = mode == "no-coordinator",
+        HasNoClaims = mode == "no-claims",
+    };
 
     /// <summary>Prints the figures of a fleet in each mode, against those of its nodes in one region.</summary>
     private static void Compare(string suite, List<Trace> traces, TraceReplay fleet, StartsFile? starts, string[] modes)
@@ -99,13 +137,7 @@ internal static class CompletionVerb
         var means = new Dictionary<string, double>();
         foreach (var mode in modes)
         {
-            var replay = fleet with
-            {
-                HasCoordinator = mode == "automatic",
-                IsAutomatic = mode == "no-coordinator",
-                HasNoClaims = mode == "no-claims",
-            };
-            (means[mode], var p99) = Measure(suite, traces, replay, starts, mode);
+            (means[mode], var p99) = Measure(suite, traces, InMode(fleet, mode), starts, mode);
             var suffix = mode == "automatic" ? "" : $"_{mode.Replace('-', '_')}";
             Print($"region_price{suffix}", means[mode] / one.Mean);
             Print($"p99_ratio{suffix}", p99 / one.P99);

@@ -5,7 +5,7 @@ await look(async (open, check) => {
   const page = await open();
   await page.clock.install();
   await page.goto(at("/"));
-  const region = page.getByRole("link", { name: "us-east", exact: true });
+  const region = page.getByRole("table", { name: "Regions" }).getByRole("link", { name: "us-east" });
   await region.waitFor();
 
   await page.context().setOffline(true);

@@ -5,6 +5,7 @@ const pages = {
   "/": "Regions",
   "/topology?node=us-east/n01": "Node details",
   "/timeline": "Attempts by node",
+  "/datasets": "Data sets of the last 7 days",
   "/submit": "Dry run",
   "/jobs": "Jobs",
   [`/jobs/${saysHtml}`]: "Progress",

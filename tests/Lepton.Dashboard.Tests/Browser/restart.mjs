@@ -12,7 +12,7 @@ const tell = async (line) => {
 await look(async (open, check) => {
   const page = await open();
   await page.goto(at("/"));
-  const region = page.getByRole("link", { name: "us-east", exact: true });
+  const region = page.getByRole("table", { name: "Regions" }).getByRole("link", { name: "us-east" });
   await region.waitFor();
   const list = await page.context().newPage();
   await list.goto(at("/tasks"));

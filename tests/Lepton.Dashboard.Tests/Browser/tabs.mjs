@@ -15,5 +15,5 @@ await look(async (open, check) => {
   // Whoever stays is still told when the tab that came first is closed.
   await first.close();
   await pages[7].goto(at("/"));
-  await pages[7].getByRole("link", { name: "us-east", exact: true }).waitFor();
+  await pages[7].getByRole("table", { name: "Regions" }).getByRole("link", { name: "us-east" }).waitFor();
 });

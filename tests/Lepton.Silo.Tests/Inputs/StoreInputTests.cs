@@ -155,9 +155,34 @@ public sealed class StoreInputTests(StoreRegion region) : IClassFixture<StoreReg
         Assert.StartsWith(region.Azure.Endpoint, (await region.Sign("n02", stranger, stored)).Url);
 
         var copies = _door.Services.GetRequiredService<InputCopies>();
-        Assert.Equal(0, await copies.Sweep(DateTimeOffset.UtcNow.AddDays(-1), Cancel));
-        Assert.Equal(1, await copies.Sweep(DateTimeOffset.UtcNow.AddDays(1), Cancel));
+        Assert.Equal(0, await copies.Sweep(DateTimeOffset.UtcNow.AddDays(-1), new([], []), Cancel));
+        Assert.Equal(1, await copies.Sweep(DateTimeOffset.UtcNow.AddDays(1), new([], []), Cancel));
         Assert.True((await region.Sign("n01", first, stored)).MakesCopy);
+    }
+
+    [Fact]
+    public async Task An_object_stays_while_one_of_the_inputs_that_share_it_is_kept()
+    {
+        var (content, keys) = (new string('x', (int)CachedInput.LargeBytes), new List<string>());
+        await region.Azure.Put("far/grows/first", content);
+        foreach (var added in (string[])["second", "third"])
+        {
+            await region.Azure.Put($"far/grows/{added}", added);
+            var job = await region.Submit("inputs: {a: az://corpus/far/grows/}");
+            var (input, attempt) = (job.Groups[0].Template.Inputs[0], await region.Running(job, "n01"));
+            await using var list = await region.Get<IArtifactStore>().Fetch(input.Manifest!, Cancel);
+            var (_, first) = await InputManifest.Read(list, Cancel).FirstAsync(Cancel);
+            if ((await region.Sign("n01", attempt, first)).MakesCopy)
+            {
+                await Upload("n01", attempt, first, System.Text.Encoding.UTF8.GetBytes(content));
+            }
+
+            keys.Add(CachedInput.Of(input, job.Tenant).Key);
+        }
+
+        var (copies, never) = (_door.Services.GetRequiredService<InputCopies>(), DateTimeOffset.UnixEpoch);
+        Assert.Equal(0, await copies.Sweep(never, new([keys[0]], [keys[1]]), Cancel));
+        Assert.Equal(1, await copies.Sweep(never, new([], [keys[0]]), Cancel));
     }
 
     [Fact]

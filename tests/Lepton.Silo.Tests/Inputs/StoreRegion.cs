@@ -24,6 +24,8 @@ public sealed class StoreRegion : IAsyncLifetime
 
     internal TestBucket Minio { get; private set; } = null!;
 
+    internal LocalHub Hub { get; } = new();
+
     internal HttpsDoor Door => _door ?? throw Xunit.Sdk.SkipException.ForSkip(Missing!);
 
     private static string? Missing =>
@@ -33,8 +35,10 @@ public sealed class StoreRegion : IAsyncLifetime
     {
         if (Missing is not null) return;
         (Azure, Minio) = (await TestBucket.Start(BucketServer.Azurite), await TestBucket.Start(BucketServer.Minio));
+        await Hub.Start();
         _door = await HttpsDoor.Start(
             hasSignIn: false,
+            new StoreEntry { Prefix = "hf://", Endpoint = Hub.Endpoint },
             Azure.Entry("open/"),
             Azure.Entry("open/mixed/vision/") with { Teams = ["vision"] },
             Azure.Entry("far/") with { Region = "eu-west" },
@@ -50,6 +54,7 @@ public sealed class StoreRegion : IAsyncLifetime
         if (_door is null) return;
         foreach (var http in _machines.Values) http.Dispose();
         await _door.DisposeAsync();
+        await Hub.DisposeAsync();
         await Azure.DisposeAsync();
         await Minio.DisposeAsync();
     }

@@ -16,6 +16,8 @@ internal sealed class Regions(params (int Gpus, string Model)[] nodes)
 
     public bool HasCoordinator { get; init; }
 
+    public ReplayedData? Data { get; init; }
+
     public Replay Replay => field ??= Start();
 
     public static RegionId Region(int number) => new($"r{number}");
@@ -94,6 +96,7 @@ internal sealed class Regions(params (int Gpus, string Model)[] nodes)
         {
             Peers = [.. all.Skip(1)],
             HasCoordinator = HasCoordinator,
+            Data = Data,
         };
         return new Replay(work, new TimerDelay(default, 0, default), 1);
     }

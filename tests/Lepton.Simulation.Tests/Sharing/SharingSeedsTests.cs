@@ -30,6 +30,7 @@ public sealed class SharingSeedsTests
         Assert.True(SharingSimulation.Run(seed).IsEmpty, fault);
 
     [Theory]
+    [InlineData(96, "a borrower takes the hold of a reclaim, and loses it to the victim")]
     [InlineData(70164, "later tasks backfill the quota of a late job for ever")]
     [InlineData(200033, "a later job's pending preemption delays the first job")]
     [InlineData(200467, "a lost bid ends the preemption of another task")]

@@ -66,7 +66,8 @@ public sealed class InheritanceTests
     {
         var inherited = Capabilities.Server.PathsAt(SpecPlace.Job)
             .Intersect(Capabilities.Server.PathsAt(SpecPlace.JobTask))
-            .Except(["inputs.uri", "inputs.region", "placement.dataLocality.maxEgressUsd"])       // StoreInputsTests.
+            .Except(["inputs.uri", "inputs.region", "inputs.include"])       // StoreInputsTests.
+            .Except(["placement.dataLocality.maxEgressUsd"])       // StoreInputsTests.
             .Except(["estimate.steps", "estimate.speed", "placement.optimize"])       // SpeedFieldsTests.
             .Except(["name", "setup.file", "setup.key"]);       // A set-up is inherited whole; these need `files`.
         var tried = s_fields.Select(Parsed).SelectMany(field => Paths(field.Name, field.Value));

@@ -111,7 +111,7 @@ public sealed class SplitterTests
     [InlineData(
         "inputs: {x: ['gs://d/x']}",
         "inputs.x[0]: \"gs://d/x\" uses gs:, which is not supported by this server. "
-        + "Use `s3://`, `az://`, `https://`, `file://` or `artifact:`. "
+        + "Use `s3://`, `az://`, `https://`, `hf://`, `file://` or `artifact:`. "
         + "line 4:14")]
     [InlineData(
         "inputs: {x: ['artifact:12']}",
@@ -125,7 +125,7 @@ public sealed class SplitterTests
     [InlineData("inputs: {x: [{uri: 'file:///a', sizeGiB: 2}]}", "inputs.x[0].sizeGiB is not supported by this server. line 4:33")]
     [InlineData(
         "inputs: {x: [{uri: 'file:///a', mode: rw}]}",
-        "mode: there is no such field here. Use one of uri, region. line 4:33")]
+        "mode: there is no such field here. Use one of uri, region, include. line 4:33")]
     [InlineData(
         "inputs: {X Y: ['file:///a']}",
         "inputs.X Y: \"X Y\" is not a name: 1 to 63 of a-z, 0-9 and -. Did you mean 'x-y'? line 4:10")]

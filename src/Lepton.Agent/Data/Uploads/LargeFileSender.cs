@@ -13,7 +13,9 @@ namespace Lepton.Agent.Data;
 internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<RegionId> within)
 {
     private static readonly TimeSpan s_abortWithin = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_completeWithin = TimeSpan.FromMinutes(1);
+
+    /// <summary>The region keeps an upload through a restart, so the parts that were sent are worth this wait.</summary>
+    private static readonly TimeSpan s_siloWithin = TimeSpan.FromMinutes(5);
 
     private readonly UploadClient _uploads = new(region, within);
 
@@ -26,7 +28,7 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
     public async Task<StoredArtifact?> ToBucket(UploadPlan plan, FileStream file, long size, CancellationToken cancel)
     {
         var id = plan.Id!;
-        var parts = new PartUpload(file.SafeFileHandle, size, (n, md5, stop) => _uploads.SignPart(id, n, md5, stop))
+        var parts = new PartUpload(file.SafeFileHandle, size, Sign)
         {
             Sent = bytes => Meter?.Moved(bytes),
         };
@@ -36,14 +38,14 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
         {
             await Task.WhenAny(sending, parts.Hashed);
             if (!plan.IsOutput && parts.Hashed.IsCompleted && (await parts.Hashed).Sha256Of(size) is { } sha256
-                && await region.HasArtifact(sha256, within, cancel))
+                && await Patience.Try(s_siloWithin, stop => region.HasArtifact(sha256, within, stop), cancel))
             {
                 return new StoredArtifact(sha256, size);
             }
 
             var tags = await sending;
             var end = new UploadEnd(await parts.Hashed, tags);
-            var stored = await Patience.Try(s_completeWithin, stop => _uploads.Complete(id, end, stop), cancel);
+            var stored = await Patience.Try(s_siloWithin, stop => _uploads.Complete(id, end, stop), cancel);
             isComplete = true;
             return stored;
         }
@@ -56,6 +58,9 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
             await End(needless, sending);
             if (!isComplete) await Abort(id);
         }
+
+        Task<string> Sign(int number, string md5, CancellationToken token) =>
+            Patience.Try(s_siloWithin, stop => _uploads.SignPart(id, number, md5, stop), token);
     }
 
     /// <summary>Returns null if the file has changed between its two readings.</summary>

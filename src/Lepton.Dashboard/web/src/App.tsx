@@ -3,6 +3,7 @@ import { usePath } from "./frame/address";
 import { Frame } from "./frame/Frame";
 import { Compare } from "./pages/Compare";
 import { Cost } from "./pages/Cost";
+import { DataSets } from "./pages/DataSets";
 import { Events } from "./pages/Events";
 import { Grains } from "./pages/Grains";
 import { JobPage } from "./pages/JobPage";
@@ -35,6 +36,8 @@ function pageOf(path: string) {
       return { title: "Topology", page: <Topology /> };
     case "timeline":
       return { title: "Timeline", page: <TimelinePage /> };
+    case "datasets":
+      return { title: "Data", page: <DataSets /> };
     case "pools":
       return { title: "Pools", page: <Pools /> };
     case "submit":

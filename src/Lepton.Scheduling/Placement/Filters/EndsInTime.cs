@@ -17,7 +17,8 @@ internal sealed class EndsInTime : IFilter
     {
         var keepsWork = task is not { CheckpointEvery: null, CheckpointPath: null, Map: null };
         var mayContinue = keepsWork && task is { Preemptible: true, MaxMoves: not 0 };
-        return mayContinue || task.InAgentNoOp || task.Compares ? TimeSpan.Zero : task.TimeLimit;
+        var runsNoProgram = task.InAgentNoOp || task.CopyTarget is not null;
+        return mayContinue || runsNoProgram || task.Compares ? TimeSpan.Zero : task.TimeLimit;
     }
 
     public static bool IsTooShort(TaskShape shape, NodeEntry node) =>

@@ -5,5 +5,6 @@ internal sealed class DataLocality : IRegionScorer
 {
     public string Name => nameof(DataLocality);
 
-    public double Score(TaskShape shape, Peer region) => shape.Data.In(region.Region);
+    public double Score(TaskShape shape, Peer region) =>
+        shape.Inputs.IsEmpty ? shape.Data.In(region.Region) : shape.DataIn(region.Region, region.Has);
 }

@@ -7,6 +7,10 @@ internal sealed class LowEgress : IRegionScorer
 {
     public string Name => nameof(LowEgress);
 
-    public double Score(TaskShape shape, Peer region) =>
-        DataRoute.To(shape.Routes, region.Region) is { } route ? 1 / (1 + (route.UsdMicros / 1e6)) : 0;
+    public double Score(TaskShape shape, Peer region)
+    {
+        if (DataRoute.To(shape.Routes, region.Region) is not { } route) return 0;
+        var saved = shape.CopiedBytes(region.Region, region.Has) * route.UsdMicrosPerByte;
+        return 1 / (1 + (Math.Max(0, route.UsdMicros - saved) / 1e6));
+    }
 }

@@ -48,6 +48,11 @@ internal sealed class PlanMaker(RegionSettings settings, PlanShelf shelf, Electi
         {
             if (!survey.IsOver(now.At)) return null;
             _survey = null;
+            foreach (var (owner, order) in CopyPurchases.Of(survey.Reports))
+            {
+                effects.Send(Address.Of(owner), order, SendMode.Once);
+            }
+
             var picture = new WorldPicture(survey.Reports, shelf.Margin, _settings.Goal);
             if (WhyNone(picture) is { } none) return End(null, Silent(survey) + none, now, effects);
             _search = new PlanSearch(picture, now.Seed);

@@ -91,7 +91,7 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
     /// <summary>Adds the egress to an attempt's end. It is stored first, so a repeated end says the same.</summary>
     public AttemptEnd WithEgress(LiveGrant live, AttemptEnd end, Effects effects)
     {
-        var hasFetched = end.StartedAt is not null || end.Cause == AttemptEndCause.SetUp
+        var hasFetched = end.StartedAt is not null || end.Cause is AttemptEndCause.SetUp or AttemptEndCause.Completed
             || (end.RemoteBytes > 0 && live.Grant.Transfers.OrEmpty().Any(one => one.UsdMicrosPerByte > 0));
         if (hasFetched && !live.Grant.Transfers.IsDefaultOrEmpty)
         {

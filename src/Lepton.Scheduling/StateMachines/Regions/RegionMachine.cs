@@ -64,6 +64,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly RoomOffers _offers;
     private readonly TaskMoves _moves;
     private readonly Prefetcher _prefetcher;
+    private readonly CopyBuyer _buyer;
     private readonly WorkReporter _reporter;
     private readonly PlannedMoves _planned;
     private readonly LocalMoves _local;
@@ -118,7 +119,8 @@ public sealed class RegionMachine : IStateMachine
         _offers = new RoomOffers(_books, searches, _commit, expiry, _prefetcher, together);
         _moves = new TaskMoves(_books, _commit, _offers);
         var movable = new Movable(_books);
-        _reporter = new WorkReporter(_books, movable, new ReservedNodes(_books, searches));
+        _buyer = new CopyBuyer(_books);
+        _reporter = new WorkReporter(_books, movable, new ReservedNodes(_books, searches), _buyer);
         _planned = new PlannedMoves(_books, _reporter, movable, _moves);
         _local = new LocalMoves(_books, searches, movable);
         var gangWords = new GangWords(_books, _pass.Gangs, elastic);
@@ -170,6 +172,7 @@ public sealed class RegionMachine : IStateMachine
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
         _shares.Restore(now);
+        _books.Copies.Store.Restore();
         _books.Estimator.Steps.Restore(scanned.OfType<SpeedRow>());
         new Restorer(_books, _recounting).Read(_held.Restore(scanned), now, effects);
         _buddyLeases.Restore();
@@ -241,6 +244,7 @@ public sealed class RegionMachine : IStateMachine
             case TaskWaits waits: effects.Reply(call, _tasks.TakeWaits(waits, now, effects)); break;
             case TaskSettled settled:
                 _stalls.Settling(settled.Task, now, effects);
+                _books.Copies.Jobs.Settling(settled, now, effects);
                 effects.Reply(call, _tasks.TakeSettled(settled, now, effects));
                 break;
             case MemberExited exited:
@@ -273,6 +277,13 @@ public sealed class RegionMachine : IStateMachine
             case BidList bids: effects.Reply(call, _pass.Claims.Take(bids, now, effects)); break;
             case GiveShares order: effects.Reply(call, _shares.Give(order, now, effects)); break;
             case MoveTask move: _moves.Take(move, call, now, effects); break;
+            case OrderCopy order:
+                effects.Reply(call, _books.Copies.Jobs.Take(order, now, effects));
+                _agenda.PlanSoon(now, effects);
+                break;
+            case BuyCopy order: effects.Reply(call, _buyer.Take(order, now, effects)); break;
+            case ReleaseCopy ask: effects.Reply(call, _books.Copies.Store.Take(ask, now, effects)); break;
+            case ExpireCopies ask: effects.Reply(call, _books.Copies.Store.Take(ask, now, effects)); break;
             case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now, effects)); break;
             case TakeSettings take:
                 effects.Reply(call, _newSettings.Take(take, now, effects));
@@ -309,6 +320,7 @@ public sealed class RegionMachine : IStateMachine
             case ClaimList or BidList when reply is Ack: _pass.Claims.Acknowledged(to, sent); break;
             case KeepRoom room: _moves.TakeAnswer(to.Region, room, reply, now, effects); break;
             case Prefetch when reply is PrefetchState state: _books.Prefetches.Take(state, now, effects); break;
+            case SubmitJob copy: _books.Copies.Jobs.TakeAnswer(copy, reply, now, effects); break;
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;
             case FenceNode fence: _fences.TakeFence(fence, reply, now, effects); break;
             case DescribeJob ask: _jobs.TakeJobDescription(ask.Job, reply, now, effects); break;
@@ -327,6 +339,7 @@ public sealed class RegionMachine : IStateMachine
             _contact.Beat(now, effects);
             _buddyLeases.Beat(now, effects);
             _shares.Review(now, effects);
+            _buyer.Look(_summaries.Last, now, effects);
         }
 
         if (_recounting.Next <= now.At) _recounting.Recount(now, effects);
@@ -340,6 +353,7 @@ public sealed class RegionMachine : IStateMachine
         if (_orders.AtSave.Next <= now.At) _orders.AtSave.Look(now, effects);
         if (_moves.Next <= now.At) _moves.Look(now, effects);
         if (_prefetcher.Next <= now.At) _prefetcher.Look(now, effects);
+        if (_orders.Ahead.Next <= now.At) _orders.Ahead.Look(now, effects);
         if (_agenda.PlanAt <= now.At && _fences.IsFenced(now, effects))
         {
             if (_books.Usage.IsStale(now.At)) _budgets.Follow(now, effects);
@@ -350,6 +364,7 @@ public sealed class RegionMachine : IStateMachine
             _budgets.Expect(now);
             _repairs.Look(now, effects);
             _commit.Apply(_local.Nominate(now), now, effects);
+            _orders.Ahead.AfterPass(now, effects);
         }
 
         _pools.Answer(now, effects);
@@ -357,7 +372,7 @@ public sealed class RegionMachine : IStateMachine
         effects.WakeAtFirst(
             _agenda.PlanAt, _contact.NextBeat, _recounting.Next, _idle.Next, _stalls.Next, _budgets.Next,
             _announcement.Next, _outageEnd.Next, _silent.Next, _books.SpeedRecorder.Next, _orders.AtSave.Next,
-            _moves.Next, _prefetcher.Next);
+            _moves.Next, _prefetcher.Next, _orders.Ahead.Next);
     }
 
     private void TakeSeatAnswer(ClaimOwnership claim, Reply reply, Moment now, Effects effects)

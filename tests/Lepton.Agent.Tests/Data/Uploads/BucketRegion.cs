@@ -8,6 +8,7 @@ using Lepton.Model;
 using Lepton.Tests.Shared;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -43,12 +44,28 @@ internal sealed class BucketRegion : IAsyncDisposable
     private readonly MemoryRegionStore _rows = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _address = new($"http://127.0.0.1:{ReservedPorts.Next()}/");
-    private readonly WebApplication _app;
     private readonly RegionData _agent;
+    private WebApplication _app;
 
     private BucketRegion(TestBucket bucket)
     {
         (Bucket, _agent) = (bucket, new RegionData(East, _address));
+        _app = NewSilo(bucket);
+    }
+
+    /// <summary>Sees each request to the silo, whose connection is cut if this returns false.</summary>
+    public Func<HttpRequest, bool> Answers { get; set; } = _ => true;
+
+    /// <summary>Replaces the silo by one that knows only what is stored.</summary>
+    public async Task Restart()
+    {
+        await _app.StopAsync(Cancel);
+        await _app.DisposeAsync();
+        await (_app = NewSilo(Bucket)).StartAsync(Cancel);
+    }
+
+    private WebApplication NewSilo(TestBucket bucket)
+    {
         StoreEntry[] stores =
         [
             bucket.Entry($"{_path}results/") with { Writable = true },
@@ -64,13 +81,20 @@ internal sealed class BucketRegion : IAsyncDisposable
             .AddLeptonArtifacts(new ArtifactOptions { Root = _folder })
             .AddLeptonLogs(new LogOptions { Root = _folder })
             .AddLeptonBuckets(bucket.Entry($"{_path}own/"));
-        _app = builder.Build();
-        _app.Use((context, next) =>
+        var app = builder.Build();
+        app.Use((context, next) =>
         {
+            if (!Answers(context.Request))
+            {
+                context.Abort();
+                return Task.CompletedTask;
+            }
+
             context.User = new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Role, "machine")], "key"));
             return next();
         });
-        _app.MapLeptonData();
+        app.MapLeptonData();
+        return app;
     }
 
     public TestBucket Bucket { get; }

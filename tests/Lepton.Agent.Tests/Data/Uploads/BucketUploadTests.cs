@@ -107,6 +107,33 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
         Assert.Empty(await region.Keys("results/"));
     }
 
+    [Theory]
+    [InlineData(BucketServer.Minio)]
+    [InlineData(BucketServer.Azurite)]
+    public async Task An_upload_sends_no_part_again_after_a_restart_of_the_silo(BucketServer kind)
+    {
+        await using var region = await servers.Region(kind);
+        var (file, crash) = (region.NewFile((int)UploadParts.BytesOf(0) + 77), new TaskCompletionSource());
+        var (begun, asked, signed, isBack) = (0, 0, 0, false);
+        region.Answers = request =>
+        {
+            if (request.Path == $"/{UploadRoutes.Uploads}") Interlocked.Increment(ref begun);
+            if (!request.Path.Value!.EndsWith("/parts", StringComparison.Ordinal)) return true;
+            var isAnswered = Interlocked.Increment(ref asked) == 1 || Volatile.Read(ref isBack);
+            if (isAnswered) Interlocked.Increment(ref signed);
+            else crash.TrySetResult();
+            return isAnswered;
+        };
+
+        var put = region.Agent().Put("model", file, null, Cancel);
+        await crash.Task.WaitAsync(Cancel);
+        await region.Restart();
+        Volatile.Write(ref isBack, true);
+
+        Assert.True((await region.Fetch((await put).Sha256)).SequenceEqual(File.ReadAllBytes(file)));
+        Assert.Equal((1, 2), (begun, signed));
+    }
+
     [Fact]
     public async Task An_output_that_lies_in_the_region_is_published_from_there()
     {

@@ -4,6 +4,7 @@ export const places = [
   { group: "Fleet", title: "Timeline", path: "/timeline", key: "l" },
   { group: "Fleet", title: "Topology", path: "/topology", key: "t" },
   { group: "Fleet", title: "Pools", path: "/pools", key: "p" },
+  { group: "Fleet", title: "Data", path: "/datasets", key: "a" },
   { group: "Fleet", title: "Events", path: "/events", key: "e" },
   { group: "Work", title: "Submit a job", path: "/submit", key: "n" },
   { group: "Work", title: "Jobs", path: "/jobs", key: "j" },

@@ -77,6 +77,7 @@ export type PlanPool = Schemas["PlanPool"];
 export type WorldFigures = Schemas["WorldFigures"];
 
 export type QueueTotals = Schemas["QueueTotals"];
+export type DataSet = Schemas["DataSet"];
 export type Timeline = Schemas["FleetTimeline"];
 export type TimelineJob = Schemas["TimelineJob"];
 export type History = Schemas["FleetHistory"];

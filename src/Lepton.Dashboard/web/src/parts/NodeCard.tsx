@@ -65,7 +65,7 @@ export const NodeCard = memo(function NodeCard({
     >
       <span className="names">
         <span>{name}</span> <span>{note}</span>
-      </span>
+      </span>{" "}
       {node.devices.length > 0 && <span className="names">{modelsOf(node)}</span>}
       {node.drainsAt && <small>drains {clock(node.drainsAt)}</small>}
       {node.devices.length > 0 ? (

@@ -11,7 +11,7 @@ internal sealed class TaskExplainer(RegionBooks books, Explanations explanations
     {
         var explained = SpotWords.AddTo(addProposals(explanations.Explain(task, now)), books);
         explained = ModelWords.AddTo(OrderWords.AddTo(explained, books, now), books, now);
-        explained = ShareWords.AddTo(explained, books, now);
+        explained = CopyWords.AddTo(ShareWords.AddTo(explained, books, now), books);
         return BidWords.AddTo(UsageWords.AddTo(CrashLoopWords.AddTo(explained, books), books), books, now);
     }
 }

@@ -54,6 +54,7 @@ internal sealed class Verdicts(RegionBooks books, NodeFences fences, QueuePass p
         // A used-up budget outlasts a restart, a build and a download, so it is told first.
         if (held?.Reason == PendingReason.BudgetExhausted) return held;
         return _fences.WaitsForFences(now) ?? WaitsForSetup(task, waiting)
+            ?? (held is null ? CopyWords.OfBlocked(_books, task) : null)
             ?? FetchWords.OfWaiting(_books, task, waiting) ?? held;
     }
 

@@ -5,6 +5,7 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books.Copies;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
@@ -18,7 +19,8 @@ internal sealed class FlightBook(
     NodeLedger ledger,
     PeerBook peers,
     QueueDesk desk,
-    NeighbourBook neighbours)
+    NeighbourBook neighbours,
+    CacheStore store)
 {
     public Dictionary<TaskId, Flight>.ValueCollection Values => flights.Values;
 
@@ -157,6 +159,7 @@ internal sealed class FlightBook(
 
     private void BeginSetup(Flight flight)
     {
+        if (flight.Region == self) store.Use(flight);
         if (flight is not { IsSetup: true, Node: { } node }) return;
         foreach (var key in flight.SetupKeys) ledger.BeginSetup(key, flight.Task, node);
     }

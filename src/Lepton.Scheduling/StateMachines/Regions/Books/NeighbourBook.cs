@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.StateMachines.Regions.Books.Copies;
 using Lepton.Scheduling.StateMachines.Regions.Books.Failures;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
@@ -11,7 +12,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 /// their counts are now. A task is counted from its dispatch until it has left, so longer than it runs, never shorter.
 /// </summary>
 internal sealed class NeighbourBook(
-    RegionId self, NodeLedger ledger, TaskQueue queue, IReadOnlyDictionary<TaskId, Flight> flights, BadNodes badNodes)
+    RegionId self, NodeLedger ledger, TaskQueue queue, IReadOnlyDictionary<TaskId, Flight> flights, BadNodes badNodes,
+    CopyBook copies)
 {
     private readonly RegionId _self = self;
     private readonly NodeLedger _ledger = ledger;
@@ -35,7 +37,7 @@ internal sealed class NeighbourBook(
 
     public TaskShape Among(TaskShape shape, TenantId tenant, JobId job, TaskTemplate template, int? index = null)
     {
-        shape = badNodes.Narrow(shape, job, template, index);
+        shape = badNodes.Narrow(copies.Narrow(shape, job), job, template, index);
         if (!_near.IsOn && Neighbourhood.HasRules(template)) StartCounting();
         return _near.IsOn ? _near.Of(shape, tenant, job, template) : template.IsGang ? _near.OfGang(shape) : shape;
     }

@@ -5,6 +5,7 @@ using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books.Copies;
 using Lepton.Scheduling.StateMachines.Regions.Books.Failures;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
@@ -40,8 +41,9 @@ internal sealed class RegionBooks
         var flights = new Dictionary<TaskId, Flight>();
         (Failures, BadNodes) = (new FailureBook(this), new BadNodes(this));
         (FailedStarts, BadRegions) = (new FailedStarts(this), new BadRegions(this));
-        Neighbours = new NeighbourBook(self, Ledger, Queue, flights, BadNodes);
-        Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours);
+        Copies = new CopyBook(this);
+        Neighbours = new NeighbourBook(self, Ledger, Queue, flights, BadNodes, Copies);
+        Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours, Copies.Store);
         Holds = new HoldBook(this);
         Ledger.Rentable.Take(self, Buddies.IsStandIn ? [] : settings.Pools);
     }
@@ -106,6 +108,8 @@ internal sealed class RegionBooks
     public RestartPlaces RestartPlaces { get; } = new();
 
     public PrefetchBook Prefetches => field ??= new(this);
+
+    public CopyBook Copies { get; }
 
     public LinkRates Links => field ??= new(this);
 

@@ -113,7 +113,16 @@ internal sealed class RegionRanking(RegionBooks books)
     {
         var (seconds, usd) = (0.0, 0.0);
         foreach (var place in template.Places().OrEmpty()) Add(place.Region, place.Bytes);
-        if (DataRoute.To(shape.Routes, to) is { } route) usd = route.UsdMicros / 1e6;
+        var route = DataRoute.To(shape.Routes, to);
+        if (route is not null) usd = route.UsdMicros / 1e6;
+        foreach (var input in shape.Inputs.Where(input => input.IsFarFrom(to)))
+        {
+            var copied = input.SizeBytes - books.Copies.MissingBytes(input, to);
+            var saved = books.Links.Cost(input.Region!.Value, to, copied);
+            seconds = Math.Max(0, seconds - saved.Seconds);
+            usd = Math.Max(0, usd - ((route?.UsdMicrosPerByte * copied / 1e6) ?? saved.Usd));
+        }
+
         Add(checkpoint.Region ?? books.Self, checkpoint.Bytes);
         return (seconds + (to == books.Self || shape.Environment is null ? 0 : ModelRanking.SetupSeconds), usd);
 
@@ -123,6 +132,15 @@ internal sealed class RegionRanking(RegionBooks books)
             (seconds, usd) = (seconds + cost.Seconds, usd + cost.Usd);
         }
     }
+
+    /// <summary>The speed of work on the fastest model of a region, free or not.</summary>
+    public SpeedEstimate Fastest(Peer peer, TaskShape shape, Workload work, int members) => (
+        from way in shape.AskedWays
+        from pool in (peer.Summary?.Devices ?? []).OrEmpty()
+        where DeviceFit.CouldEverFit(way.Ask, pool)
+        let perNode = (int)Math.Max(1, pool.MostOnNode * DeviceAsk.Whole / ((long)way.Ask.Count * way.Ask.ShareMilli))
+        select books.Estimator.Speed(work, way.Of(pool.Kind, pool.Model).For(members, ((members - 1) / perNode) + 1)))
+        .DefaultIfEmpty(new(1, SpeedBasis.Unknown)).MaxBy(speed => speed.Rate);
 
     /// <summary>The free model that a region is expected to choose.</summary>
     private Offer? BestIn(Peer peer, TaskShape shape, Workload work, int members) => (

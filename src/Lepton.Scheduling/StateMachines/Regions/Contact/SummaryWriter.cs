@@ -55,6 +55,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         Peers(now))
     {
         Holds = held.Holds,
+        StoredCopies = _books.Copies.Store.All,
         Queues = _desk.Views,
         DefaultBorrows = QuotaGuarantees.DefaultBorrows(_books.Settings.Queues),
         EvacuationNumber = _tenure.Row.EvacuationNumber,
@@ -169,6 +170,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Sizes())
         {
             Allocated = taken,
+            DataCopies = _books.Copies.Report(),
+            HasCacheStore = _books.Copies.Store.Name is not null,
             Devices = devices,
             Load = _books.Fleet.Summarise(),
             Labels = Labels(),

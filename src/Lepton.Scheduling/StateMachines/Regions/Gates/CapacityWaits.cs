@@ -23,6 +23,9 @@ internal sealed class CapacityWaits(RegionBooks books)
     private int _inJob;
     private int _inGroup;
 
+    /// <summary>Whether the tasks of an elastic array beyond its minimum count too.</summary>
+    public bool CountsSurplus { get; init; }
+
     /// <summary>The result is valid until the next call.</summary>
     public List<CapacityWait> In(QueueLine line, Moment now)
     {
@@ -60,7 +63,7 @@ internal sealed class CapacityWaits(RegionBooks books)
     }
 
     /// <summary>An elastic array needs its minimum, and at least one task if no node here could ever run it.</summary>
-    private int Needed(FreshGroup group) => group.Elastic is { } range
+    private int Needed(FreshGroup group) => !CountsSurplus && group.Elastic is { } range
         ? Math.Max(range.Min, books.Hopeless.CouldEverFitHere(group.ShapeOf(group.Group.First)) ? 0 : 1)
             - group.UnderWay
         : int.MaxValue;
@@ -70,7 +73,7 @@ internal sealed class CapacityWaits(RegionBooks books)
         if (GoesElsewhere(task.Id, now)) most--;
         var allowed = StartGates.Allows(books, task with { AheadInJob = _inJob, AheadInGroup = _inGroup }, now);
         var tasks = Math.Min(most, allowed.Tasks);
-        if (tasks > 0) _found.Add(new(task, task.Shape, tasks));
+        if (tasks > 0) _found.Add(new(task, books.Copies.Narrow(task.Shape, task.Id.Job), tasks));
         (_inJob, _inGroup) = (_inJob + tasks, _inGroup + tasks);
         return tasks;
     }
@@ -83,7 +86,7 @@ internal sealed class CapacityWaits(RegionBooks books)
             if (GangMembers.Collect(group, first, _members) is not (> 0 and var least) || IsHeld(group, now)) continue;
             var (index, before) = _members[0];
             if (GoesElsewhere(new(group.Owner.Job, index), now)) continue;
-            var shape = group.ShapeOf(first).WithMovesLeft(before?.MovesLeft);
+            var shape = books.Copies.Narrow(group.ShapeOf(first).WithMovesLeft(before?.MovesLeft), group.Owner.Job);
             _found.Add(new(new(group, index, before), shape, least, IsGang: true));
         }
     }

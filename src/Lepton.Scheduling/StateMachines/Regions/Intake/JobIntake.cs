@@ -134,6 +134,7 @@ internal sealed class JobIntake(RegionBooks books, OrderDesk orders, GangPass ga
         _moves.Forget(id);
         books.Setups.Forget(id);
         books.Failures.Forget(id);
+        books.Copies.Forget(id);
         _gangs.Forget(id);
         _near.Forget(id);
         _queue.Remove(id);

@@ -151,15 +151,16 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
             .Where(piece => reporter.ClassOf(piece.First, piece.Members, reach).Key == key)
             .Where(piece => kind == 0 || RelativeSpeeds.KindOf(books.WorkOf(piece.First, now)) == kind)
             .Select(piece => (piece.First, Count: reporter.CountOf(piece.Members, reach, now)))
-            .Where(piece => isRollback || order.Forecast is not { } forecast || Matches(piece.Count, forecast))
+            .Where(piece => isRollback || order.Forecast is not { } forecast || Matches(piece.Count, forecast, order.To))
             .OrderBy(piece => Math.Floor(Math.Abs(Math.Log2(piece.Count.Left / order.Forecast?.Left ?? 1))))
             .ThenBy(piece => piece.Count.Lost)
             .ThenBy(piece => piece.First.Task);
         return [.. fitting.Take(order.Pieces).Select(piece => piece.First.Task)];
     }
 
-    /// <summary>Work stays if it has another goal, or is known to be much slower there than planned.</summary>
-    private static bool Matches(WorkCount work, MoveForecast forecast) => work.OptimizesCost == forecast.OptimizesCost
+    /// <summary>Work stays if it has another goal, or is much slower there or has more data than planned.</summary>
+    private static bool Matches(WorkCount work, MoveForecast forecast, RegionId to) =>
+        work.OptimizesCost == forecast.OptimizesCost && !(work.DataSecondsTo(to) > 2 * (1 + forecast.DataSeconds))
         && (work.Speeds?.TryGetValue(forecast.Model, out var speed) != true || speed >= SpeedSlack * forecast.Speed);
 
     /// <summary>What became of one move.</summary>

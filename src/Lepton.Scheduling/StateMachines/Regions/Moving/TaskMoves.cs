@@ -70,6 +70,8 @@ internal sealed class TaskMoves(RegionBooks books, Commit commit, RoomOffers off
             earlier.Tell?.Invoke(new Refused(RefusalCode.Conflict, "Somebody asked for another move meanwhile."));
         }
 
+        // A move has its price in the plan, or is a person's choice, so it waits for no copy.
+        if (!flight.Shape.Inputs.IsEmpty) books.Copies.Open(move.Task.Job, move.To);
         Ask(_open[speaker] = new(move, books.MembersOf(flight), RoomFor(move, flight)) { Tell = tell }, now, effects);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
@@ -12,7 +13,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 
 /// <summary>What this region tells the coordinator: its devices, and its work as counts of classes.</summary>
 /// <remarks>Cost: O(nodes + running tasks + groups of waiting jobs + waiting tasks that differ).</remarks>
-internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedNodes reserved)
+internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedNodes reserved, CopyBuyer buyer)
 {
     private readonly RegionId _self = books.Self;
 
@@ -33,6 +34,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
         {
             Quotas = [.. new PoolReporter(books).Quotas()],
             CanSwap = books.Peers.UsesClaims,
+            CopyDemands = buyer.Report(),
         };
     }
 
@@ -40,7 +42,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
     public IEnumerable<(Flight First, List<Flight> Members)> Pieces()
     {
         var gangs = new Dictionary<(JobId, int, Epoch, long), List<Flight>>();
-        foreach (var flight in books.Flights.Values.Where(f => f.Task.Owner == _self).OrderBy(f => f.Task))
+        foreach (var flight in books.Flights.Values.Where(IsOwnWork).OrderBy(f => f.Task))
         {
             if (flight.Gang is not { } gang)
             {
@@ -71,6 +73,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             Startup = books.Estimator.Startup(work) + members.Max(member => member.TransferTime),
             AwaitsRate = first.Done?.Progress is not null && first.Progress?.StepsPerSecond is null,
         };
+        count = count with { DataSeconds = DataSeconds(first, count.What.Regions) };
         count = WithSpeeds(count, work, first.Shape, count.What.On!);
         return first.Region != _self && work.Template.IsElasticGang && first.Gang is not { IsResizable: true }
             ? WithGrowth(count, work, reach)
@@ -79,7 +82,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
 
     public WorkClass ClassOf(Flight first, List<Flight> members, Reach reach)
     {
-        var (regions, devices) = reach.Of(first.Shape);
+        var (regions, devices) = reach.Of(books.Copies.Narrow(first.Shape.Plain, first.Task.Job));
         var known = books.ModelOf(first) ?? first.Learns?.Device;
         var on = string.IsNullOrEmpty(known) ? devices.FirstOrDefault(WorkClass.Cpu) : known;
         return new WorkClass
@@ -124,6 +127,19 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
                 counts.Add(count with { What = count.What with { Regions = others }, Pieces = pieces - here });
             }
         }
+    }
+
+    private bool IsOwnWork(Flight flight) => flight.Task.Owner == _self && flight.Template.CopyTarget is null;
+
+    /// <summary>Prices the inputs and the declared data that a move would have to bring to each region.</summary>
+    private ImmutableSortedDictionary<string, double>? DataSeconds(Flight flight, ImmutableArray<RegionId> regions)
+    {
+        if (flight.Template.Places().IsEmpty || books.Settings.FetchesAfterPlacement) return null;
+        var prices = regions.Where(region => region != flight.Region).ToImmutableSortedDictionary(
+            region => region.Value,
+            region => PlacePrice.InSeconds(books.Regions.Transfer(flight.Shape, flight.Template, (region, 0), region)),
+            StringComparer.Ordinal);
+        return prices.Values.Any(seconds => seconds >= 1) ? prices : null;
     }
 
     private static IEnumerable<CapacityWait> ByRole(CapacityWait wait) => !wait.Shape.HasRoles ? [wait] :

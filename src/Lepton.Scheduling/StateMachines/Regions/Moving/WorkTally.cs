@@ -39,6 +39,8 @@ internal sealed class WorkTally
     {
         var length = work.MayMove ? Math.ILogB(1 + work.Left.TotalSeconds) : -1;
         var speeds = work.Speeds?.Select(one => FormattableString.Invariant($"{one.Key} {one.Value:G2}")) ?? [];
+        var data = work.DataSeconds?.Select(one => FormattableString.Invariant($"{Math.ILogB(1 + one.Value)}"));
+        if (data is not null && work.MayMove) speeds = speeds.Concat(data);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{work.What.Key}|{length}|{work.What.Kind}|{work.OptimizesCost}|{string.Join(',', speeds)}");

@@ -39,6 +39,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
     public SaveStops AtSave => field ??= new(books, this);
 
+    public FetchAhead Ahead { get; } = new(books);
+
     /// <summary>What a start would run, with its gang and its checkpoint.</summary>
     public RunSpec RunOf(in StartProposal start)
     {
@@ -88,7 +90,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             if (WhyNot(start, now) is { } refused) return refused;
         }
 
-        if (BuildsFirst(together, now, effects)) return Unbuilt;
+        if (BuildsFirst(together, now, effects) || Ahead.Defers(together, now, effects)) return Unbuilt;
         foreach (ref readonly var start in together) Send(start, now, effects);
         return null;
     }

@@ -23,12 +23,19 @@ internal sealed class SetupGate(RegionBooks books)
     /// <summary>After this many builds whose node was taken meanwhile, a task builds where it starts.</summary>
     private const int BuildsInARow = 2;
 
+    /// <summary>The same for a task whose inputs would come from another region.</summary>
+    private const int FarFetchesInARow = 8;
+
     /// <summary>Resolvers need more memory than many tasks ask.</summary>
     private const long BuildMemoryBytes = 2L << 30;
+
+    /// <summary>What a build takes that is ahead of its task.</summary>
+    public static Capacity OfBuild => new(1000, BuildMemoryBytes);
 
     public SetupStep StepOf(in StartProposal start, TaskShape shape)
     {
         var (task, node) = (start.By.Task, start.Place.Node);
+        if (books.Queue.Find(task.Job)?.Spec.Groups[0].Template.CopyTarget is not null) return SetupStep.Build;
         var lacksObject = node is not null && shape.NeedsDevices && books.FetchesObjectFirst(task)
             && books.Queue.Find(task)?.FetchedOn != node.Id;
         if (!lacksObject && (shape.Needs.IsEmpty || (node is not null && shape.Needs.All(node.Has))))
@@ -41,15 +48,18 @@ internal sealed class SetupGate(RegionBooks books)
         var tries = !isBuilt && books.Queue.Find(task.Job) is { } job ? TriesLeft(job, task, shape) : 1;
         var waiting = books.Queue.Find(task);
         var builds = waiting?.Run?.SetupsBefore ?? waiting?.Setups ?? 0;
-        if (node?.IsBeingSetUpFor(shape) == true) return start.HasRoomThere ? SetupStep.Start : SetupStep.Wait;
+        var crosses = node is not null && builds < FarFetchesInARow && books.Copies.Crosses(shape, node);
+        var keepsTurn = start.HasRoomThere && !crosses;
+        if (node?.IsBeingSetUpFor(shape) == true) return keepsTurn ? SetupStep.Start : SetupStep.Wait;
         if (tries <= 0) return SetupStep.Wait;
-        return node is null || start.HasRoomThere || builds >= BuildsInARow ? SetupStep.Start : SetupStep.Build;
+        return node is null || keepsTurn || (builds >= BuildsInARow && !crosses) ? SetupStep.Start : SetupStep.Build;
     }
 
     /// <summary>What a build holds on a node: the task's cpus and memory, as far as they are free.</summary>
     public static Capacity DemandOn(NodeEntry node, TaskShape shape)
     {
         var (asked, free) = (shape.Demand.Capacity, node.Free);
+        if (asked == Capacity.Zero && shape.Environment is not null) asked = OfBuild;
         var memory = Math.Max(asked.MemoryBytes, shape.Environment is null ? 0 : BuildMemoryBytes);
         return new Capacity(Math.Min(asked.MilliCpu, free.MilliCpu), Math.Min(memory, free.MemoryBytes));
     }

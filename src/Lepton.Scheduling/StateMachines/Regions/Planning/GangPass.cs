@@ -350,7 +350,13 @@ internal sealed class GangPass(
         using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
         var request = new Request(shape, asker, _members.Count, books.Settings.Fleet);
         var outcome = path.Serve(ref request, this, now, effects);
-        if (outcome == Outcome.Placed) return Start(shape, asker, null, now, effects);
+        if (outcome == Outcome.Placed)
+        {
+            var crosses = Tried.Exists(place => place.Node is { } node && books.Copies.Crosses(shape, node));
+            if (Start(shape, asker, null, now, effects)) return true;
+            if (!crosses) return false;
+        }
+
         _returns.MaySendBack(guest, queue, now, effects);
         return false;
     }

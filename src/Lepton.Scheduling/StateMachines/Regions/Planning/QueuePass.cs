@@ -289,6 +289,7 @@ internal sealed class QueuePass
 
         if (_prefetcher.Waits(task.Task, now)) return false;
         var asker = _runTimes.AskerOf(task, template, queue, now);
+        if (template.CopyTarget is { } copy) return _setups.StartCopy(task.Shape, asker, copy, now, effects);
         var shape = _neighbours.Among(task);
         using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
         var refusers = _refusals.Of(task, now);
@@ -334,6 +335,7 @@ internal sealed class QueuePass
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
+        if (group.Group.Template.CopyTarget is { } copy) return _setups.StartCopy(shape, asker, copy, now, effects);
         using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
         var closed = _books.BadRegions.Avoid(_refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), shape, job.Job, 1);
         _auction = _claims.Auctions.Begin(shape, asker, 1, closed, now, effects);
@@ -345,8 +347,8 @@ internal sealed class QueuePass
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
         if (_mayAskOn || _books.Holds.HoldsLater(asker.Task) || _claims.Auctions.HasLater(asker.Task)) return false;
-        if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
-        else skip.Add(shape.Plain);
+        if (beside.Length > 0) _keptApart.Add((group.ShapeOf(index), beside));
+        else skip.Add(group.ShapeOf(index));
         return false;
     }
 

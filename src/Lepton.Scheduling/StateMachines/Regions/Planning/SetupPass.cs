@@ -5,6 +5,7 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Books.Copies;
 using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
@@ -89,6 +90,18 @@ internal sealed class SetupPass(
         if (orders.Start(start, now, effects) is null) return Ordered(by.Task);
         mayAskOn = _waits.CountWaiting(shape, asker, choice, now);
         return false;
+    }
+
+    /// <summary>Orders a copy. It takes no capacity, so it may also go to a node that is full or reserved.</summary>
+    public bool StartCopy(TaskShape shape, in Asker asker, CopyTarget target, Moment now, Effects effects)
+    {
+        var node = books.Ledger.Nodes
+            .Where(one => (one.Id == target.Node || target.AheadOf is null) && CopyJobs.Takes(one, shape))
+            .MinBy(one => (one.Id != target.Node, one.Attempts));
+        _waits.Release();
+        return node is { IsResting: false }
+            && orders.Start(new StartProposal(asker, new Choice(node, null)), now, effects) is null
+            && Ordered(asker.Task);
     }
 
     private bool Ordered(TaskId task)

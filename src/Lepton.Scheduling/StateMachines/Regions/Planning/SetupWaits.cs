@@ -50,13 +50,14 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
     public bool CountsFetches => _fetching is not null;
 
     /// <summary>An input may take hours, so its fetch counts only while no node has it.</summary>
-    public bool IsBuilding(TaskShape shape) => shape.Needs.Any(key => books.Ledger.Environments.BuildsOf(key).Count > 0
+    public bool IsBuilding(TaskShape shape) => shape.Allows(books.Self) && shape.Needs.Any(key => Builders(key).Any()
         && (key == shape.Environment || !books.Ledger.Environments.IsReadySomewhere(key)));
 
     /// <summary>Counts the task that builds on the chosen node, once. True: the choice has to be made again.</summary>
     public bool CountBuilder(TaskShape shape, in Asker asker, in Choice choice)
     {
-        if (!Awaits(shape, choice) || !_builders.Add(choice.Node!)) return false;
+        if (!Awaits(shape, choice) || !shape.Needs.SelectMany(Builders).Contains(choice.Node!)) return false;
+        if (!_builders.Add(choice.Node!)) return false;
         Count(shape, asker.Queue, choice);
         return true;
     }
@@ -95,6 +96,10 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
         _fetchers.Clear();
         _fetching = null;
     }
+
+    /// <summary>The nodes on which tasks set themselves up. A copy is left out, as it will need no devices.</summary>
+    private IEnumerable<NodeEntry> Builders(string key) => books.Ledger.Environments.BuildsOf(key)
+        .Where(build => books.Flights.Find(build.Key)?.Template.CopyTarget is null).Select(build => build.Value);
 
     private static bool Awaits(TaskShape shape, in Choice choice) => choice.Node?.IsBeingSetUpFor(shape) == true;
 

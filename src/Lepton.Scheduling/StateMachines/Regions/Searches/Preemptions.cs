@@ -212,6 +212,13 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
 
         best.Found ??= Searches.OnMixedModels(request.Shape, asker, preemptor);
         budget.Spend(Searches.Steps - steps);
-        return best;
+        return best.Found is { } found && BorrowsWhatIsReclaimed(asker, found) ? default : best;
     }
+
+    /// <summary>Whether a request beyond its queue's quota takes a hold for which borrowers are stopping.</summary>
+    /// <remarks>The request could not have stopped them itself, and their queue would take the capacity back.</remarks>
+    private bool BorrowsWhatIsReclaimed(Asker asker, Victims found) =>
+        found.Tasks.Any(one => one.Queue == asker.Queue && books.Holds.PreemptibleOf(one.Task) is { } hold
+            && hold.Preempted.Any(victim => victim.IsPutOff && victim.Queue != asker.Queue))
+        && !books.Desk.Quotas.Owns(asker.Queue, found.Quota);
 }

@@ -21,16 +21,18 @@ public sealed class RegionChoiceTests
     }
 
     [Theory]
-    [InlineData(Long, 0, true)]
-    [InlineData(6000, 0, false)]
-    [InlineData(Long, 20_000_000, false)]
-    public void The_gain_must_outweigh_transfer_and_egress(int steps, long usdMicrosPerGb, bool isSent)
+    [InlineData(Long, 3, 0, true)]
+    [InlineData(100, 3, 0, false)]
+    [InlineData(Long, 3, 20_000_000, false)]
+    [InlineData(Long, 100, 0, false)]
+    public void The_gain_must_outweigh_a_transfer_that_needs_no_copy(
+        int steps, long gigabytes, long usdMicrosPerGb, bool isSent)
     {
         var region = WithFreeT4(Settings with { Links = new([new(Some.East, Some.West, 80, 1000, usdMicrosPerGb)]) });
         region.HearOfWest(("H100", 1));
         var input = new PinnedInput("data", "s3://data/")
         {
-            Region = Some.East, SizeBytes = 100_000_000_000, Manifest = new("data", Some.East, new('a', 64), 1),
+            Region = Some.East, SizeBytes = gigabytes << 30, Manifest = new("data", Some.East, new('a', 64), 1),
         };
 
         var job = region.Submit(Job(steps).With(template => template with { Inputs = [input] }));

@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books.Copies;
+
+/// <summary>Lists the large inputs in the region's cache store, and evicts the least recently used.</summary>
+/// <remarks>The silo deletes the objects. A listed copy that lacks some costs their egress again, but no task.</remarks>
+internal sealed class CacheStore(RegionBooks books)
+{
+    /// <summary>The list is part of the region's row, so it is bounded.</summary>
+    private const int MostCopies = 256;
+
+    private readonly SortedDictionary<string, Upload> _uploads = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _removed = new(StringComparer.Ordinal);
+
+    public StoreName? Name => books.Settings.Stores.OrEmpty().FirstOrDefault(store => store.IsCache);
+
+    public ImmutableArray<StoredCopy> All => books.Ledger.Environments.Stored;
+
+    public bool AwaitsUploads => _uploads.Count > 0;
+
+    public bool Has(string key) => All.Any(copy => copy.Key == key);
+
+    /// <summary>Whether the store could keep so many bytes beside its pinned copies.</summary>
+    public bool Takes(long bytes) => Name is { } store && All.Count(copy => copy.IsPinned) < MostCopies
+        && !(bytes + All.Where(copy => copy.IsPinned).Sum(copy => copy.SizeBytes) > store.MaxBytes);
+
+    public void Restore() => Set(Name is null ? [] : books.Tenure.Row.StoredCopies.OrEmpty());
+
+    /// <summary>Notes what an attempt here reads. A node uploads what it fetches, before it reports that.</summary>
+    public void Use(Flight flight)
+    {
+        if (flight.Shape.Inputs.IsEmpty || Name is null || flight.EntryIn(books.Ledger) is not { } node) return;
+        foreach (var copy in CopiesOf(flight.Template, flight.Tenant, flight.Since))
+        {
+            if (All.FirstOrDefault(one => one.Key == copy.Key) is { } known)
+            {
+                if (known.UsedAt < copy.UsedAt) Set(All.Replace(known, known with { UsedAt = copy.UsedAt }));
+            }
+            else if (!node.Has(copy.Key) && flight.Template.CopyTarget is not { ToStore: true })
+            {
+                _uploads[copy.Key] = new(copy, node.Id, flight.Task, null);
+            }
+        }
+    }
+
+    /// <summary>Lists the inputs whose nodes have reported them.</summary>
+    public void Follow(Moment now, Effects effects)
+    {
+        foreach (var (key, upload) in _uploads.ToList())
+        {
+            var isDone = books.Ledger.Find(upload.Node)?.Has(key) == true;
+            if (isDone) Add(upload.Copy, now, effects);
+            if (isDone || now.At - upload.EndedAt > books.Settings.NodeLease) _uploads.Remove(key);
+            else if (upload.EndedAt is null && books.Flights.Find(upload.Task) is null)
+            {
+                _uploads[key] = upload with { EndedAt = now.At };
+            }
+        }
+    }
+
+    /// <summary>Lists the inputs of a task, or pins them if they are listed.</summary>
+    public void Add(TaskTemplate reader, TenantId team, bool pins, Moment now, Effects effects)
+    {
+        foreach (var copy in CopiesOf(reader, team, now.At)) Add(copy with { IsPinned = pins }, now, effects);
+    }
+
+    public Reply Take(ReleaseCopy ask, Moment now, Effects effects)
+    {
+        var named = All.RemoveAll(
+            copy => copy.Uri != ask.Uri || !copy.Key.StartsWith($"{ask.Team}/", StringComparison.Ordinal));
+        if (named.IsEmpty)
+        {
+            var hint = Name is null ? "It has no cache store. Nodes evict their own caches." : "See `lepton data`.";
+            return new Refused(RefusalCode.NotFound, $"{books.Self} stores no copy of {ask.Uri}.", hint);
+        }
+
+        if (ask.Drops) Remove(named);
+        else Set([.. All.Select(copy => named.Contains(copy) ? copy with { IsPinned = false } : copy)]);
+        Changed(now, effects);
+        return Ack.Done;
+    }
+
+    public CopiesKept Take(ExpireCopies ask, Moment now, Effects effects)
+    {
+        var (inUse, before) = (InUse(), All);
+        Remove([.. All.Where(copy => !copy.IsPinned && copy.UsedAt < ask.UnusedSince && !inUse.Contains(copy.Key))]);
+        Evict(inUse);
+        if (All.Length != before.Length) Changed(now, effects);
+        var answer = new CopiesKept([.. All.Select(copy => copy.Key).Union(inUse)], [.. _removed.Except(inUse)]);
+        _removed.IntersectWith(inUse);
+        return answer;
+    }
+
+    private IEnumerable<StoredCopy> CopiesOf(TaskTemplate reader, TenantId team, DateTimeOffset at) =>
+        from input in reader.Inputs.OrEmpty()
+        where CachedInput.IsKept(input) && input.Outputs is null
+        let cached = CachedInput.Of(input, team)
+        where cached.IsFarFrom(books.Self)
+        select new StoredCopy(cached.Key, cached.Source, input.SizeBytes, at)
+        {
+            Uri = input.Uri, Origin = input.Region,
+        };
+
+    private void Add(StoredCopy copy, Moment now, Effects effects)
+    {
+        var known = All.FirstOrDefault(one => one.Key == copy.Key);
+        if (known is null && !Takes(copy.SizeBytes))
+        {
+            if (_removed.Count < MostCopies) _removed.Add(copy.Key);
+            return;
+        }
+
+        copy = copy with { UsedAt = now.At, IsPinned = copy.IsPinned || known?.IsPinned == true };
+        Set(known is null ? All.Add(copy) : All.Replace(known, copy));
+        _removed.Remove(copy.Key);
+        Evict([.. InUse(), copy.Key]);
+        Changed(now, effects);
+    }
+
+    private void Evict(HashSet<string> inUse)
+    {
+        foreach (var copy in All.Where(one => !one.IsPinned && !inUse.Contains(one.Key)).OrderBy(one => one.UsedAt))
+        {
+            if (All.Length <= MostCopies && !(All.Sum(one => one.SizeBytes) > Name?.MaxBytes)) return;
+            Remove([copy]);
+        }
+    }
+
+    /// <summary>The keys of the inputs that attempts here may be fetching.</summary>
+    private HashSet<string> InUse() =>
+    [
+        .. books.Flights.Values.Where(flight => flight.Region == books.Self && flight.StartedAt is null)
+            .OrderBy(flight => flight.Task).SelectMany(flight => flight.Shape.Inputs).Select(input => input.Key),
+    ];
+
+    private void Remove(ImmutableArray<StoredCopy> copies)
+    {
+        if (_removed.Count < MostCopies) _removed.UnionWith(copies.Select(copy => copy.Key));
+        Set(All.RemoveRange(copies));
+    }
+
+    private void Set(ImmutableArray<StoredCopy> copies)
+    {
+        books.Ledger.Environments.Stored = copies;
+        if (copies.IsEmpty && books.Tenure.Row.StoredCopies.IsDefault) return;
+        books.Tenure.Row = books.Tenure.Row with { StoredCopies = copies };
+    }
+
+    private void Changed(Moment now, Effects effects)
+    {
+        effects.Save();
+        books.Peers.Freed();
+        books.Agenda.PlanSoon(now, effects);
+    }
+
+    private sealed record Upload(StoredCopy Copy, NodeId Node, TaskId Task, DateTimeOffset? EndedAt);
+}

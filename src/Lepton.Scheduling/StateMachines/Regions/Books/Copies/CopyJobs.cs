@@ -1,0 +1,187 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Services;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books.Copies;
+
+/// <summary>Submits and follows the jobs that copy inputs to this region. They hold no devices.</summary>
+internal sealed class CopyJobs(RegionBooks books)
+{
+    public const string Label = "lepton.dev/copy";
+
+    private const int MostJobs = 256, MostAttempts = 5;
+
+    /// <summary>A job that no node takes for this long is cancelled, so that nobody waits for it.</summary>
+    private static readonly TimeSpan s_startWithin = TimeSpan.FromMinutes(1);
+
+    private readonly SortedDictionary<JobId, (JobSpec Spec, DateTimeOffset At)> _submitted = [];
+    private long _number;
+
+    public bool IsEmpty => _submitted.Count + books.Queue.Copying.Count == 0;
+
+    public bool IsLive(JobId job) => _submitted.ContainsKey(job)
+        || books.Queue.Find(job) is { IsWithdrawn: false } queued && queued.PlaceOf(0) != TaskPlace.Settled;
+
+    public IEnumerable<DataCopy> InProgress() => IsEmpty ? [] :
+        from job in Live()
+        from input in CachedInput.AllOf(job.Template.Inputs, job.Team)
+        where input.IsFarFrom(books.Self)
+        select new DataCopy(input.Key) { Job = job.Id, Progress = books.Flights.Find(new(job.Id, 0))?.Fetch };
+
+    public Reply Take(OrderCopy order, Moment now, Effects effects)
+    {
+        if (!books.Tenure.MayStart) return new Busy(books.Settings.ResendFirst);
+        var (store, shape) = (books.Copies.Store, TaskShape.OfGuest(order.Reader, books.Self).OfTeam(order.Team));
+        var far = shape.Inputs.Where(input => input.IsFarFrom(books.Self)).ToList();
+        var toStore = store.Takes(far.Where(input => !store.Has(input.Key)).Sum(input => input.SizeBytes));
+        if (WhyNot(order, shape, toStore) is { } why) return new Refused(RefusalCode.Conflict, why);
+        var node = books.Ledger.Nodes.Where(one => Takes(one, shape))
+            .MinBy(one => (!NodeFit.CouldEverFit(shape, one), -far.Count(input => one.Has(input.Key)), one.Attempts));
+        if (far.TrueForAll(input => toStore ? store.Has(input.Key) : node?.Has(input.Key) == true))
+        {
+            if (toStore) store.Add(order.Reader, order.Team, order.Pins, now, effects);
+            return new CopyOrdered(null);
+        }
+
+        var equal = Live().Where(job => (job.Template.CopyTarget!.Pins || !order.Pins)
+            && !far.Except(CachedInput.AllOf(job.Template.Inputs, job.Team)).Any());
+        if (equal.Select(job => (JobId?)job.Id).FirstOrDefault() is { } running) return new CopyOrdered(running);
+        if (node is null)
+        {
+            return new Refused(
+                RefusalCode.NotReady,
+                $"No node of {books.Self} can make the copy.",
+                "It needs a ready node of this version whose cache holds the inputs.");
+        }
+
+        var target = new CopyTarget(node.Id, toStore) { Pins = order.Pins };
+        return Submit(order with { Reader = order.Reader with { Setup = null } }, target, now, effects) is { } id
+            ? new CopyOrdered(id)
+            : new Refused(RefusalCode.LimitReached, $"{books.Self} is making {MostJobs} copies already.");
+    }
+
+    /// <summary>Whether the node could run a copy for a task of this shape now.</summary>
+    public static bool Takes(NodeEntry node, TaskShape shape) =>
+        node is { Phase: NodePhase.Ready, Spec: { } spec } && spec.Abilities.OrEmpty().Contains(Ability.Copy)
+        && !node.IsClosedTo(shape.Team) && shape.Suits(node);
+
+    /// <summary>Returns null if the region has too many such jobs.</summary>
+    public JobId? Submit(OrderCopy order, CopyTarget target, Moment now, Effects effects)
+    {
+        if (_submitted.Count + books.Queue.Copying.Count >= MostJobs) return null;
+        var template = TemplateOf(order.Reader, target);
+        var chance = SeedStream.For(now.Seed, FormattableString.Invariant($"{now.At.UtcTicks} {++_number}"));
+        var id = ReplicaJobs.NewId(books.Self, ref chance);
+        var spec = new JobSpec
+        {
+            Kind = "Task",
+            Name = template.Group,
+            Tenant = order.Team,
+            Queue = order.Queue,
+            Priority = order.Priority,
+            User = order.User,
+            Residency = template.Residency,
+            Labels = template.Labels,
+            Groups = [new(template.Group, 0, 1, template, [], [], [])],
+            Source = $"# Lepton has made this job to copy inputs to {books.Self}.\n",
+        };
+        _submitted.Add(id, (spec, now.At));
+        effects.Send(Address.Of(id), new SubmitJob(id, spec, id.Key), SendMode.UntilAnswered);
+        return id;
+    }
+
+    public void TakeAnswer(SubmitJob sent, Reply reply, Moment now, Effects effects)
+    {
+        if (reply is JobAccepted) return;
+        _submitted.Remove(sent.Job);
+        books.Agenda.PlanSoon(now, effects);
+    }
+
+    /// <summary>Lists the inputs of a copy that has succeeded.</summary>
+    public void Settling(TaskSettled settled, Moment now, Effects effects)
+    {
+        if (books.Queue.Find(settled.Task.Job) is not { Spec.Groups: [{ Template.CopyTarget: { } target } group] } job)
+        {
+            return;
+        }
+
+        _submitted.Remove(job.Job);
+        if (!target.ToStore || settled.Cause != AttemptEndCause.Completed) return;
+        books.Copies.Store.Add(group.Template, job.Spec.Tenant, target.Pins, now, effects);
+    }
+
+    /// <summary>Cancels the jobs that do not start, or whose reader has gone elsewhere.</summary>
+    public void Look(Moment now, Effects effects)
+    {
+        foreach (var (id, (_, at)) in _submitted.ToList())
+        {
+            if (books.Queue.Find(id) is not null || now.At - at > s_startWithin) _submitted.Remove(id);
+        }
+
+        foreach (var job in books.Queue.Copying.Where(job => IsLive(job.Job)))
+        {
+            var (task, target) = (new TaskId(job.Job, 0), job.Spec.Groups[0].Template.CopyTarget!);
+            var waiting = books.Queue.Find(task);
+            var isStuck = books.Flights.Find(task) is null
+                && (now.At - (waiting?.QueuedAt ?? job.SubmittedAt) > s_startWithin
+                    || waiting?.LastAttempt >= MostAttempts);
+            var isNeedless = target.AheadOf is { } reader && books.Neighbours.PendingShape(reader) is null
+                && books.Flights.Find(reader)?.Node != target.Node;
+            if (!isStuck && !isNeedless) continue;
+            var why = isStuck ? "No node has taken the copy." : $"{target.AheadOf} no longer waits for the node.";
+            effects.Send(Address.Of(job.Job), new CancelJob(job.Job, why, false), SendMode.Once);
+        }
+    }
+
+    private string? WhyNot(OrderCopy order, TaskShape shape, bool toStore) =>
+        !shape.Allows(books.Self) ? $"The data may be in {order.Reader.Residency}."
+        : DataRoute.To(order.Reader.Routes, books.Self) is { Bar: not RouteBar.None } route ? $"{route.Words().Why}."
+        : books.Usage.HeldTeams.OrEmpty().Any(held => held.Budget.Team == order.Team)
+            ? $"Team {order.Team} has used up its budget in {books.Self}."
+        : order.Pins && !toStore ? $"{books.Self} has no cache store with space for a pinned copy."
+        : null;
+
+    private IEnumerable<(JobId Id, TenantId Team, TaskTemplate Template)> Live() =>
+        _submitted.Select(one => (Job: one.Key, one.Value.Spec))
+            .Concat(books.Queue.Copying.Where(job => IsLive(job.Job)).Select(job => (job.Job, job.Spec)))
+            .DistinctBy(job => job.Job).Select(job => (job.Job, job.Spec.Tenant, job.Spec.Groups[0].Template));
+
+    /// <summary>The copy keeps the reader's residency and its rules for nodes, and nothing of its program.</summary>
+    private TaskTemplate TemplateOf(TaskTemplate reader, CopyTarget target)
+    {
+        var inputs = reader.Inputs.OrEmpty().RemoveAll(input => !CachedInput.IsKept(input));
+        var name = target.AheadOf is null ? "copy-inputs" : "fetch-ahead";
+        var copy = new TaskTemplate
+        {
+            Group = name,
+            Command = ["true"],
+            Demand = new(Capacity.Zero),
+            Labels = ImmutableSortedDictionary<string, string>.Empty.Add(Label, books.Self.Value),
+            Regions = [books.Self],
+            Residency = reader.Residency,
+            Avoid = reader.Avoid,
+            NodeSelector = reader.NodeSelector,
+            Constraints = reader.Constraints,
+            Tolerations = reader.Tolerations,
+            Spot = reader.Spot,
+            Preemptible = false,
+            Inputs = inputs,
+            Routes = inputs.IsEmpty ? [] : [.. reader.Routes.OrEmpty().Where(route => route.Region == books.Self)
+                .Select(route => route with { SharedBy = Math.Min(1, route.SharedBy) })],
+            CopyTarget = target,
+        };
+        return reader.Setup is null ? copy : copy with
+        {
+            Demand = new(Capacity.Zero) { Isolation = reader.Demand.Isolation & IsolationAbilities.Container },
+            Setup = reader.Setup,
+            Image = reader.Image,
+            Env = reader.Env,
+            Secrets = reader.Secrets,
+            Files = reader.Files,
+            Volumes = reader.Volumes,
+        };
+    }
+}

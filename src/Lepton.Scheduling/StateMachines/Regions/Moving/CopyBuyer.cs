@@ -1,0 +1,245 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Coordinating;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Renting;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Books.Copies;
+using Lepton.Scheduling.StateMachines.Regions.Gates;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Moving;
+
+/// <summary>Adds up the time that own jobs lose for lack of a copy, and orders the copy when that is enough.</summary>
+/// <remarks>This is the rule for ski rental. Cost: O(jobs with large inputs × regions) for each heartbeat.</remarks>
+internal sealed class CopyBuyer(RegionBooks books)
+{
+    /// <summary>A second counts this much while the region that lacks the copy is full.</summary>
+    private const double WhileFull = 0.25;
+
+    /// <summary>Another GPU model counts if it is so many times as fast.</summary>
+    private const double Faster = 1.2;
+
+    private const int MostJobs = 2_000, MostDemands = 4_096, MostOrders = 3, TasksCounted = 4;
+
+    private static readonly TimeSpan s_openFor = TimeSpan.FromMinutes(10), s_keptFor = TimeSpan.FromDays(1);
+
+    private readonly OrderedDictionary<(string Inputs, RegionId To), Demand> _demands = [];
+    private readonly CapacityWaits _waits = new(books) { CountsSurplus = true };
+
+    /// <summary>The own region by its summary, so that it is judged like the others.</summary>
+    private readonly Peer _home = new(books.Self);
+
+    private DateTimeOffset? _lookedAt;
+
+    private CopyBook Copies => books.Copies;
+
+    public ImmutableArray<CopyDemand> Report() => _demands.Count == 0 ? default :
+    [
+        .. _demands.Values.GroupBy(demand => demand.Inputs).Where(all => all.All(one => one.ActiveAt is null))
+            .SelectMany(all => all).Where(one => one is { Lost: > 0, IsOfOneJob: false } && one.SeenAt == _lookedAt)
+            .Select(one => one.Told).Take(MostJobs),
+    ];
+
+    public Ack Take(BuyCopy order, Moment now, Effects effects)
+    {
+        if (_demands.GetValueOrDefault((order.Inputs, order.To)) is { ActiveAt: null, Lost: > 0 } demand)
+        {
+            Buy(demand, now, effects);
+        }
+
+        return Ack.Done;
+    }
+
+    public void Look(RegionSummary? own, Moment now, Effects effects)
+    {
+        var seconds = Math.Clamp((now.At - _lookedAt)?.TotalSeconds ?? 0, 0, 60);
+        _lookedAt = now.At;
+        if (books.Queue.Reading.Count + _demands.Count == 0 || !books.Tenure.MayStart) return;
+        if (own is not null && !books.Buddies.IsStandIn) _home.Hear(own, now.At, TimeSpan.Zero);
+        var openings = books.Peers.Openings;
+        Copies.Unblocked.Clear();
+        foreach (var job in books.Queue.Reading.Where(job => !job.IsWithdrawn).Take(MostJobs))
+        {
+            foreach (var wait in _waits.In(job.Line!, now)) CountWait(job, wait, seconds, now, effects);
+            foreach (var group in job.UnderWay > 0 ? job.Groups : [])
+            {
+                if (books.Flights.Find(new(job.Job, group.Group.First)) is { StartedAt: not null } flight)
+                {
+                    CountSlowRun(job, flight, seconds, now);
+                }
+            }
+        }
+
+        foreach (var demand in _demands.Values.ToList()) Follow(demand, now);
+        foreach (var all in _demands.Values.GroupBy(demand => demand.Inputs).ToList())
+        {
+            if (all.Any(demand => demand.ActiveAt is not null)) continue;
+            var best = CopyPurchases.Best(all.Where(one => one.SeenAt == now.At).Select(one => one.Told));
+            if (best is not null) Buy(_demands[(best.Inputs, best.To)], now, effects);
+        }
+
+        if (books.Peers.Openings != openings) books.Agenda.PlanSoon(now, effects);
+    }
+
+    private void CountWait(QueuedJob job, CapacityWait wait, double seconds, Moment now, Effects effects)
+    {
+        var (shape, members) = (wait.First.Shape, wait.IsGang ? wait.Tasks : 1);
+        if (Copies.Closed(shape, job.Job) is not { IsEmpty: false } closed) return;
+        var refusers = books.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
+        var able = shape.Allowed.Select(PeerOf).OfType<Peer>().Where(CouldRun).ToList();
+        var isBlocked = able.TrueForAll(peer => closed.Contains(peer.Region));
+        if (!isBlocked) Copies.Unblocked.Add(job.Job);
+
+        // A summary may miss a way to run the job, so a region that seems unable is not closed for ever.
+        foreach (var region in closed.Except(able.Select(peer => peer.Region)))
+        {
+            var patience = able.Count == 0 ? books.Peers.SilentAfter.TotalSeconds : PriceOf(shape, region);
+            var isKnown = PeerOf(region) is { } peer && books.Peers.IsReachable(peer, now.At);
+            if (isKnown && (now.At - job.ServedAt).TotalSeconds > patience) Copies.Open(job.Job, region);
+        }
+
+        var (work, template) = (books.WorkOf(wait.First.Id), wait.First.Group!.Group.Template);
+        var speeds = able.ToDictionary(peer => peer, peer => books.Regions.Fastest(peer, shape, work, members).Rate);
+        var counted = new List<(Demand Demand, double Rate)>();
+        foreach (var peer in able.Where(peer => closed.Contains(peer.Region)))
+        {
+            var demand = DemandOf(job, shape, template, peer, now);
+            if (demand.OpenUntil > now.At) Copies.Open(job.Job, peer.Region);
+            var rate = Weight(peer, shape, members, now) * speeds[peer] / speeds.Values.Max();
+            demand.Lost += seconds * rate * (wait.IsGang ? 1 : Math.Min(wait.Tasks, TasksCounted));
+            counted.Add((demand, rate));
+        }
+
+        var isServed = counted.Exists(one => one.Demand.OpenUntil > now.At || one.Demand.ActiveAt is not null
+            || Copies.InProgress(shape, one.Demand.To) is not null);
+        if (!isBlocked || isServed || counted.Count == 0) return;
+        var first = shape.IsOrdered ? counted[0] : counted.MaxBy(one => one.Rate / one.Demand.Price);
+        Buy(first.Demand, now, effects);
+
+        bool CouldRun(Peer peer) => books.Peers.MayQueue(peer, shape, members, refusers, now.At)
+            || (peer.Pools is not null && !refusers.Contains(peer.Region) && books.Peers.IsReachable(peer, now.At)
+                && PeerPools.MayTake(peer, shape, members));
+    }
+
+    /// <summary>Counts the time that running work would save on the faster GPUs of a closed region.</summary>
+    private void CountSlowRun(QueuedJob job, Flight flight, double seconds, Moment now)
+    {
+        var (shape, members) = (flight.Shape.Plain, flight.Gang?.Members.Length ?? 1);
+        if (flight.Template.Speed is { OptimizesCost: true } || !shape.NeedsDevices || shape.IsOrdered) return;
+        if (Copies.Closed(shape, job.Job) is not { IsEmpty: false } closed) return;
+        if (books.AllocationOf(flight) is not { } on) return;
+        var work = books.WorkOf(flight, now);
+        if (books.Estimator.Speed(work, on) is not { Basis: > Estimation.SpeedBasis.Unknown } speed) return;
+        var moves = books.Settings.Rebalancing.Mode == RebalancingMode.Automatic && flight.Preemptible;
+        foreach (var peer in closed.Select(PeerOf).OfType<Peer>())
+        {
+            if (!books.Peers.MayQueue(peer, shape, members, [], now.At)) continue;
+            var there = books.Regions.Fastest(peer, shape, work, members);
+            if (there.Basis == Estimation.SpeedBasis.Unknown || there.Rate < Faster * speed.Rate) continue;
+            var demand = DemandOf(job, shape, flight.Template, peer, now);
+            if (demand.OpenUntil > now.At) Copies.Open(job.Job, peer.Region);
+            var rate = Weight(peer, shape, members, now) * (1 - (speed.Rate / there.Rate));
+            demand.Lost += seconds * rate;
+
+            // Work that may move does not wait for a loss that it can foresee.
+            var pays = moves && flight.SavedAt is not null
+                && books.Estimator.SecondsLeft(work, on, now.At) * rate > demand.Price;
+            if (pays) demand.Lost = Math.Max(demand.Lost, demand.Price * rate * 2);
+        }
+    }
+
+    private double Weight(Peer peer, TaskShape shape, int members, Moment now) =>
+        books.Peers.MayTake(peer, shape, members, [], now.At) ? 1 : WhileFull;
+
+    private Peer? PeerOf(RegionId region) => region == books.Self ? _home : books.Peers.Find(region);
+
+    private double PriceOf(TaskShape shape, RegionId to) => PlacePrice.InSeconds(Copies.Price(shape, to));
+
+    private Demand DemandOf(QueuedJob job, TaskShape shape, TaskTemplate template, Peer to, Moment now)
+    {
+        // Without a store, a copy may land on another node than the task, and the job would pay twice.
+        var isOfOneJob = template.MaxEgressUsdMicros is not null && to.Summary?.HasCacheStore != true;
+        var inputs = string.Join(',', shape.Inputs.Select(input => input.Key)) + (isOfOneJob ? $" {job.Job}" : "");
+        if (!_demands.TryGetValue((inputs, to.Region), out var demand))
+        {
+            if (_demands.Count >= MostDemands) _demands.RemoveAt(0);
+            _demands.Add((inputs, to.Region), demand = new(inputs, to.Region, isOfOneJob));
+        }
+
+        (demand.Shape, demand.SeenAt, demand.Price) = (shape, now.At, PriceOf(shape, to.Region));
+        demand.Order = new(job.Spec.Tenant, job.Spec.Queue, template)
+        {
+            Priority = job.Spec.Priority, User = job.Spec.User,
+        };
+        return demand;
+    }
+
+    /// <summary>Notes that a copy is in progress, whole or failed. After a failure, tasks fetch for themselves.</summary>
+    private void Follow(Demand demand, Moment now)
+    {
+        if (now.At - demand.SeenAt > s_keptFor) _demands.Remove((demand.Inputs, demand.To));
+        if (demand.ActiveAt is null && demand.SeenAt != now.At) return;
+        var isHeard = PeerOf(demand.To) is { } peer && books.Peers.IsReachable(peer, now.At);
+        if (!isHeard || demand.Shape.Inputs.All(input => Copies.MissingBytes(input, demand.To) == 0))
+        {
+            (demand.ActiveAt, demand.Lost) = (null, 0);
+        }
+        else if (Copies.InProgress(demand.Shape, demand.To) is not null)
+        {
+            demand.ActiveAt = now.At;
+        }
+        else if (now.At - demand.ActiveAt > books.Peers.SilentAfter + books.Settings.NodeLease)
+        {
+            (demand.ActiveAt, demand.OpenUntil) = (null, now.At + s_openFor);
+        }
+    }
+
+    private void Buy(Demand demand, Moment now, Effects effects)
+    {
+        foreach (var other in _demands.Values.Where(other => other.Inputs == demand.Inputs)) other.Lost = 0;
+        var copies = PeerOf(demand.To)?.Summary is { ReadyNodes: > 0 } summary
+            && summary.Abilities.OrEmpty().Contains(Ability.Copy);
+
+        // A copy that is evicted again and again might never serve the job.
+        if (!copies || demand.IsOfOneJob || demand.Orders >= MostOrders)
+        {
+            (demand.Orders, demand.OpenUntil) = (0, now.At + s_openFor);
+            return;
+        }
+
+        (demand.Orders, demand.ActiveAt) = (demand.Orders + 1, now.At);
+        if (demand.To == books.Self) Copies.Jobs.Take(demand.Order, now, effects);
+        else effects.Send(Address.Of(demand.To), demand.Order, SendMode.Once);
+    }
+
+    private sealed class Demand(string inputs, RegionId to, bool isOfOneJob)
+    {
+        public string Inputs => inputs;
+
+        public RegionId To => to;
+
+        public bool IsOfOneJob => isOfOneJob;
+
+        public CopyDemand Told => new(inputs, to, Lost, Price);
+
+        public TaskShape Shape { get; set; } = null!;
+
+        public OrderCopy Order { get; set; } = null!;
+
+        public double Lost { get; set; }
+
+        public double Price { get; set; }
+
+        public int Orders { get; set; }
+
+        public DateTimeOffset SeenAt { get; set; }
+
+        /// <summary>When the copy was ordered or last seen in progress; null if none is expected.</summary>
+        public DateTimeOffset? ActiveAt { get; set; }
+
+        /// <summary>Until then the region is opened to the jobs that lack the copy.</summary>
+        public DateTimeOffset OpenUntil { get; set; }
+    }
+}
