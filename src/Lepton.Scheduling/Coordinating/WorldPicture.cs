@@ -44,6 +44,7 @@ internal sealed class WorldPicture
     private readonly long _unit;
     private readonly (double Pieces, double Milli)[] _waiting;
     private readonly double[] _lowestPrices;
+    private readonly Dictionary<string, double> _delays;
 
     /// <param name="reports">One of each region.</param>
     /// <param name="margin">What a move must gain, as a multiple of its cost: the search pays so many times the
@@ -66,6 +67,7 @@ internal sealed class WorldPicture
         _unit = 1 + ((_pools.Sum(p => p.Report.Milli) + AllWork.Sum(w => w.Pieces * w.What.Milli)) / MostUnits);
         _waiting = [.. _pools.Select(WaitingFor)];
         _lowestPrices = [.. _kinds.Select(LowestPrice)];
+        _delays = QueueDelays.ByModel(AllWork, _pools);
         AddRows();
         Model = BuildModel();
     }
@@ -218,6 +220,7 @@ internal sealed class WorldPicture
         {
             Lambda = Goal.LambdaSeconds / Units(pool.Report.Milli),
             WaitSeconds = TurnOver(running).TotalSeconds * _unit * waiting.Pieces / Math.Max(1, waiting.Milli),
+            Delay = _delays.GetValueOrDefault(pool.Report.Devices),
         };
     }
 

@@ -52,6 +52,28 @@ public sealed class ObjectiveTests
         Assert.Equal([(1, "L4"), (2, "H100")], draft.Moves.Select(move => (move.Round, move.Forecast!.Model)));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(10, 2)]
+    public void While_work_waits_the_faster_model_goes_to_the_job_that_saves_more_device_time(int waiting, int moves)
+    {
+        var (narrow, wide) = (Runs(Some.East, "H100", "L4", 0.6), Runs(Some.West, "L4", "H100", 2));
+        var queue = Worlds.Waits(Some.East, waiting, 8);
+        queue = queue with { What = queue.What with { Devices = ["H100", "L4"] } };
+        narrow = narrow with { What = narrow.What with { Milli = 3000 } };
+        wide = wide with { What = wide.What with { Milli = 8000 } };
+        ImmutableArray<WorldReport> world =
+        [
+            Worlds.Region(Some.East, "H100", 8, 5, 0, narrow, queue) with { CanSwap = true },
+            Worlds.Region(Some.West, "L4", 8, 0, 0, wide) with { CanSwap = true },
+        ];
+
+        var draft = Plan(world);
+
+        Assert.Equal(moves, draft.Moves.Length);
+        Assert.Equal(draft.Was.Total - draft.Expected.Total, draft.Moves.Sum(m => m.GainSeconds - m.CostSeconds), 0);
+    }
+
     [Fact]
     public void All_tasks_that_block_a_waiting_gang_leave_together()
     {

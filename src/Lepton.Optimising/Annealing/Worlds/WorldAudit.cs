@@ -6,7 +6,7 @@ public static class WorldAudit
     public static WorldTerms Terms(WorldModel model, ReadOnlySpan<int> places)
     {
         var weights = model.Weights;
-        double completion = 0, egress = 0, device = 0, moves = 0;
+        double completion = 0, egress = 0, device = 0, moves = 0, delay = 0;
         var moved = 0;
         for (var t = 0; t < places.Length; t++)
         {
@@ -18,6 +18,7 @@ public static class WorldAudit
             completion += run + ((float)task.DataGiB * model.Links.SecondsPerGiB[data]);
             var deviceSeconds = (float)(task.DeviceSeconds ?? task.RunSeconds * task.Devices);
             device += deviceSeconds / speed * pool.UsdPerDeviceHour / 3600;
+            delay += deviceSeconds / speed * pool.Delay;
             egress += (float)task.DataGiB * model.Links.UsdPerGiB[data];
             if (places[t] == task.Home) continue;
             moved += task.Tasks;
@@ -27,6 +28,7 @@ public static class WorldAudit
         }
 
         var (waiting, utilisation) = Pools(model, places);
+        waiting += delay;
         return new WorldTerms(completion, waiting, utilisation, weights.SecondsPerUsd * (device + egress), moves, device + egress, moved);
     }
 

@@ -12,6 +12,9 @@ public sealed record WorldPool(int Region, int Kind, double UsdPerDeviceHour, do
 
     /// <summary>Replaces <see cref="WorldWeights.WaitSeconds"/> for this pool.</summary>
     internal double? WaitSeconds { get; init; }
+
+    /// <summary>The seconds that waiting tasks lose, all together, for each second in which a device is taken.</summary>
+    internal double Delay { get; init; }
 }
 
 /// <summary>Where tasks can be: a node, or a whole pool when only aggregates are known.</summary>

@@ -81,7 +81,7 @@ internal sealed class WorldState
             var pool = Model.Pools[p];
             Pools[p].InverseSupply = Pools[p].Supply > 0 ? 1 / Pools[p].Supply : 0;
             Pools[p].InverseSpeed = 1 / pool.Speed;
-            Pools[p].SecondsPerDeviceSecond = Weights.SecondsPerUsd * pool.UsdPerDeviceHour / 3600;
+            Pools[p].SecondsPerDeviceSecond = (Weights.SecondsPerUsd * pool.UsdPerDeviceHour / 3600) + pool.Delay;
             Pools[p].Lambda = pool.Lambda ?? Weights.Lambda;
             Pools[p].WaitSeconds = pool.WaitSeconds ?? Weights.WaitSeconds;
             Pools[p].MostBusy = Pools[p].Supply * Weights.MostUtilisation;
