@@ -73,7 +73,7 @@ internal static class OwnRegion
         if (!shape.Allows(self))
         {
             if (NotWithData(shape, self) is { } away) return away;
-            return new(PendingReason.RegionNotAllowed, $"may run in {Names(shape.Allowed)} only", $"add {self} to the regions of the task");
+            return new(PendingReason.RegionNotAllowed, OnlyIn(shape), $"add {self} to the regions of the task");
         }
 
         if (ledger.Nodes.Count == 0)
@@ -196,7 +196,7 @@ internal static class OwnRegion
             nameof(Placement.Filters.Isolation) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && shape.Rules.MeetsConstraints(n) && !shape.Rules.Enforces(n))),
             nameof(Placement.Filters.HasAbilities) =>
                 RuleWording.Details(shape.Rules, ledger.Nodes.Where(shape.Rules.HoldButForNeeds)),
-            nameof(Placement.Filters.AllowedRegion) => $"may run in {Names(shape.Allowed)} only",
+            nameof(Placement.Filters.AllowedRegion) => OnlyIn(shape),
             _ => NearestOf(filter, shape, ledger),
         };
     }
@@ -222,6 +222,8 @@ internal static class OwnRegion
 
         return $"asked {string.Join(shape.Demand.Ordered ? ", else " : " or ", shape.Demand.DeviceAsks())}{(nearest is null ? "" : $"; {DeviceWording.Nearest(nearest)}")}";
     }
+
+    public static string OnlyIn(TaskShape shape) => $"may run in {Names(shape.Allowed)} only";
 
     public static string Names(ImmutableArray<RegionId> regions) => regions.IsEmpty ? "no region of the fleet" : string.Join(", ", regions);
 

@@ -83,6 +83,7 @@ public sealed class CopyTests
             .Submit(0, 0, Reading(In(2)), 10).Submit(900, 1, Reading(Asks()), 10);
 
         Assert.Equal(PendingReason.DataNotReady, fleet.Until(60).Explain(0).Reason);
+        Assert.Equal("may run in r2 only", fleet.Explain(0).Regions[0].Evidence);
         fleet.Until(1000);
 
         Assert.Equal(Region(2), Assert.Single(fleet.Starts(1)).Region);
@@ -99,6 +100,16 @@ public sealed class CopyTests
 
         Assert.Equal(copies, fleet.Until(220).Replay.Copies.Count);
         Assert.Single(fleet.Until(400).Replay.Copies);
+    }
+
+    [Fact]
+    public void An_elastic_array_without_a_minimum_gets_a_copy_in_its_own_region()
+    {
+        var fleet = Fleet((1, "H100"), (1, "H100"))
+            .Submit(5, 1, Reading(In(1)) with { Elastic = new(0, 2) }, 10, count: 2);
+
+        Assert.Equal(Region(1), Assert.Single(fleet.Until(900).Starts(0)).Region);
+        Assert.Single(fleet.Replay.Copies);
     }
 
     [Fact]

@@ -27,11 +27,15 @@ internal static class CopyWords
             return reply;
         }
 
-        var regions = said.Regions.OrEmpty().Select(one => !closed.Contains(one.Region) ? one : one with
-        {
-            Reason = PendingReason.DataNotReady,
-            Evidence = InProgress(books, shape, [one.Region]) ?? Lacks(books, shape, one.Region),
-        });
+        // The explanation was made for the shape without the closed regions, which its spec does allow.
+        var narrowed = OwnRegion.OnlyIn(shape.Avoiding(closed));
+        var regions = said.Regions.OrEmpty().Select(one => closed.Contains(one.Region)
+            ? one with
+            {
+                Reason = PendingReason.DataNotReady,
+                Evidence = InProgress(books, shape, [one.Region]) ?? Lacks(books, shape, one.Region),
+            }
+            : one.Evidence == narrowed ? one with { Evidence = OwnRegion.OnlyIn(shape) } : one);
         said = said with { Regions = [.. regions] };
         if (Explainer.IsForGood(reason) && OfBlocked(books, said.Task) is { } blocked)
         {

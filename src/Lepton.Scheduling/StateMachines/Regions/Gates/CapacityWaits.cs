@@ -71,7 +71,8 @@ internal sealed class CapacityWaits(RegionBooks books)
     private int Add(in Candidate task, int most, Moment now)
     {
         if (GoesElsewhere(task.Id, now)) most--;
-        var allowed = StartGates.Allows(books, task with { AheadInJob = _inJob, AheadInGroup = _inGroup }, now);
+        var asked = task with { AheadInJob = _inJob, AheadInGroup = _inGroup, IsSurplus = CountsSurplus };
+        var allowed = StartGates.Allows(books, asked, now);
         var tasks = Math.Min(most, allowed.Tasks);
         if (tasks > 0) _found.Add(new(task, books.Copies.Narrow(task.Shape, task.Id.Job), tasks));
         (_inJob, _inGroup) = (_inJob + tasks, _inGroup + tasks);

@@ -89,6 +89,14 @@ internal sealed class CopyBuyer(RegionBooks books)
         if (Copies.Closed(shape, job.Job) is not { IsEmpty: false } closed) return;
         var refusers = books.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
         var able = shape.Allowed.Select(PeerOf).OfType<Peer>().Where(CouldRun).ToList();
+
+        // An elastic array grows beyond its minimum only in its own region.
+        if (wait is { IsGang: false, First.Group: { Elastic: { } range } array } && array.UnderWay >= range.Min
+            && books.IsAtHome(shape, job.Spec.Queue))
+        {
+            able.RemoveAll(peer => peer != _home);
+        }
+
         var isBlocked = able.TrueForAll(peer => closed.Contains(peer.Region));
         if (!isBlocked) Copies.Unblocked.Add(job.Job);
 
