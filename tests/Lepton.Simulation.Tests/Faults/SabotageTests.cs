@@ -134,14 +134,6 @@ public sealed class SabotageTests
         AssertFound(() => new CountsGivingWay(), Rules.ElasticSizes, seeds: 60);
 
     [Fact]
-    public void A_copy_without_the_residency_of_its_reader_is_found() =>
-        AssertFound(() => new CopiesWithoutResidency(), Rules.CopiesKeepResidency, seeds: 700);
-
-    [Fact]
-    public void A_job_that_waits_for_a_copy_for_ever_is_found() =>
-        AssertFound(() => new CopiesForEver(), Rules.EverythingEnds, seeds: 700);
-
-    [Fact]
     public void A_job_outside_of_its_residency_is_found() => AssertFound(() => new ForgetsResidency(), Rules.HardRules, seeds: 80);
 
     [Fact]

@@ -88,7 +88,8 @@ internal sealed class CopyBuyer(RegionBooks books)
         var (shape, members) = (wait.First.Shape, wait.IsGang ? wait.Tasks : 1);
         if (Copies.Closed(shape, job.Job) is not { IsEmpty: false } closed) return;
         var refusers = books.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
-        var able = shape.Allowed.Select(PeerOf).OfType<Peer>().Where(CouldRun).ToList();
+        var able = shape.Allowed.Select(PeerOf).OfType<Peer>()
+            .Where(peer => CouldRun(peer) && (peer != _home || books.CouldEverFitHere(shape))).ToList();
 
         // An elastic array grows beyond its minimum only in its own region.
         if (wait is { IsGang: false, First.Group: { Elastic: { } range } array } && array.UnderWay >= range.Min

@@ -34,6 +34,7 @@ internal sealed class ShortestFirst
     private readonly JobRanks _ranks;
     private readonly AssignmentSearch _search;
     private readonly Dictionary<int, Turn> _turns = [];
+    private readonly HashSet<(int Queue, TaskShape? Shape)> _pausedShapes = [];
     private QueueTree? _tree;
     private int[] _queues = [];
     private DateTimeOffset _pausedUntil, _sampleAt;
@@ -73,6 +74,7 @@ internal sealed class ShortestFirst
     public void Begin()
     {
         _turns.Clear();
+        _pausedShapes.Clear();
         _search.Steps = 0;
         Assignments.BeginPass(_now);
         if (_queues.Length == 0) return;
@@ -150,7 +152,8 @@ internal sealed class ShortestFirst
         if (_books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At, true) is not null) return null;
         var work = _books.WorkOf(asker.Task);
         var sizes = GangSizes.Steps(work.Template, asker.Members, most);
-        var mayPreempt = MayPreempt(shape, asker, work, line);
+        if (line.Rank < 0 && Assignments.IsPaused(asker.Task.Job)) _pausedShapes.Add((asker.Queue, shape.Plain));
+        var mayPreempt = MayPreempt(shape, asker, work, line) && !IsBehindPaused(asker);
         if (mayPreempt && !Assignments.IsPaused(asker.Task.Job)) turn.LastMayPreempt = asker.Task;
         var victims = mayPreempt ? VictimsOf(turn, asker.Task, asker.Priority, line.Rank) : [];
         var behind = Behind(asker.Queue, line.Rank, shape, work.Template);
@@ -177,7 +180,7 @@ internal sealed class ShortestFirst
 
     /// <summary>Lets overdue work that can get no assignment, such as a gang on mixed models, preempt too.</summary>
     public Asker WithVictims(in Asker asker) => _turns.TryGetValue(asker.Queue, out var turn)
-        && _books.Queue.LineOf(asker.Task) is { Rank: < 0 } line
+        && _books.Queue.LineOf(asker.Task) is { Rank: < 0 } line && !IsBehindPaused(asker)
         && VictimsOf(turn, asker.Task, asker.Priority, line.Rank) is [_, ..] victims
             ? asker with { Overtakes = victims.Select(unit => unit.First.Task).ToHashSet() }
             : asker;
@@ -206,6 +209,10 @@ internal sealed class ShortestFirst
         return [.. Enumerable.Reverse(turn.Running).Where(unit => unit.First.Priority == priority
             && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsLeaving)];
     }
+
+    /// <summary>Work would overtake an equal overdue job if it preempted while that job may not.</summary>
+    private bool IsBehindPaused(in Asker asker) => _pausedShapes.Count > 0
+        && _pausedShapes.Contains((asker.Queue, _books.Neighbours.PendingShape(asker.Task)?.Plain));
 
     /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
     private bool IsPlanned(TaskId task, TaskShape shape) =>
