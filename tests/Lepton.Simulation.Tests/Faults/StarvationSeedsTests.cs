@@ -16,4 +16,10 @@ public sealed class StarvationSeedsTests
         // The false time of a submit can also revive a job that has ended, which breaks another rule.
         Assert.Contains(found, violation => violation.Rule == Rules.NoStarvation);
     }
+
+    [Theory]
+    [InlineData(230, "an equal later job preempts while a failed assignment pauses the overdue one")]
+    [InlineData(266, "a bid ends during a pass, and a later job takes its node")]
+    public void It_never_happens_that(int seed, string fault) =>
+        Assert.True(new Simulator(seed, new() { WithAll = true }).Run().Clean, fault);
 }

@@ -74,27 +74,6 @@ public sealed class KeptWaitsTests
         Assert.NotEmpty(brief.Starts);
     }
 
-    [Fact]
-    public void A_later_job_does_not_preempt_past_an_equal_one_that_did_not_fit_its_assignment()
-    {
-        var region = new TrainingRegion([s_shortest with { MaxWait = TimeSpan.FromMinutes(2) }], ("A100", 2));
-        Training[] running = [region.Submit(new("longest", 200_000)), region.Submit(new("long", 100_000))];
-        var first = region.Submit(Estimated("first", 900_000));
-        region.Run(60);
-        region.DeviceNews =
-        [
-            new(running[0].Orders[0].Devices[0].Uuid, DevicePhase.Lost, new(1), default, null),
-            new(running[1].Orders[0].Devices[0].Uuid, DevicePhase.Healthy, new(1), default, null),
-        ];
-        region.Run(100);
-        Assert.Equal((false, false, true), (first.Runs, running[0].Runs, running[1].Runs));
-
-        var second = region.Submit(Estimated("second", 900_000));
-        region.Run(400);
-
-        Assert.Equal((0, 1, true), (second.Starts.Count, running[0].Starts.Count, running[1].Runs));
-    }
-
     /// <summary>The simulator's checker of held work depends on this.</summary>
     [Theory]
     [InlineData(1)]

@@ -40,6 +40,7 @@ internal sealed class QueuePass
     private readonly HoldRequests _requests;
     private readonly RequestPath _path;
     private readonly PassBudget _budget = new();
+    private readonly OverdueShapes _overdue;
     private readonly Deadlines _deadlines;
     private readonly Chances _chances;
     private readonly GuestReturns _returns;
@@ -83,6 +84,7 @@ internal sealed class QueuePass
         (_neighbours, _near) = (books.Neighbours, books.Near);
         (_refusals, _searches, _commit, _expiry, _prefetcher) = (books.Refusals, searches, commit, expiry, prefetcher);
         _deadlines = new Deadlines(_agenda, orders, commit, _budget);
+        _overdue = new OverdueShapes(books);
         _chances = new Chances(books);
         _returns = new GuestReturns(books, orders);
         _targets = new MoveTargets(books, searches);
@@ -145,6 +147,7 @@ internal sealed class QueuePass
         _turns.Clear();
         _owners.BeginPass();
         _keptApart.Clear();
+        _overdue.BeginPass();
         LinesSeen = 0;
         foreach (var (name, _) in _queue.Queues)
         {
@@ -359,7 +362,9 @@ internal sealed class QueuePass
         var choice = _auction.Waits ? Choice.Nowhere : Choose(shape, asker, refusers, now, effects);
         while (_setups.Claims(shape, asker, choice, now)) choice = Choose(shape, asker, refusers, now, effects);
         if (_auction.HasClaim) (_mayAskOn, _hasNoChance) = (true, false);
-        return choice;
+        if (choice.IsNowhere) _overdue.NoteUnplaced(asker.Task, asker.Queue, shape);
+        var isDeferred = choice.Node is not null && _overdue.Defers(asker.Task, asker.Queue, shape, now);
+        return isDeferred ? Choice.Nowhere : choice;
     }
 
     private Choice Choose(TaskShape shape, Asker asker, ImmutableArray<RegionId> closed, Moment now, Effects effects)

@@ -1,0 +1,36 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning;
+
+/// <summary>Keeps capacity that a hold gives up during a pass for the overdue task that found it held.</summary>
+internal sealed class OverdueShapes(RegionBooks books)
+{
+    private static readonly TimeSpan s_nextPassAfter = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The owners of the holds that stood when an overdue task of a shape found no place.</summary>
+    private readonly Dictionary<(int Queue, TaskShape Shape), TaskId[]> _unplaced = [];
+
+    public void BeginPass() => _unplaced.Clear();
+
+    public void NoteUnplaced(TaskId task, int queue, TaskShape shape)
+    {
+        if (books.Holds.OfNodes.Count == 0 || books.Queue.LineOf(task) is not { Rank: < 0 }) return;
+        if (_unplaced.ContainsKey((queue, shape.Plain))) return;
+        _unplaced[(queue, shape.Plain)] = [.. books.Holds.OfNodes.Select(hold => hold.Owner)];
+    }
+
+    /// <summary>Whether a later task must leave the next pass to an overdue one of the same shape.</summary>
+    public bool Defers(TaskId task, int queue, TaskShape shape, Moment now)
+    {
+        if (_unplaced.Count == 0 || !_unplaced.TryGetValue((queue, shape.Plain), out var owners)) return false;
+        if (owners.Contains(task) || !owners.Any(HasGivenUp)) return false;
+        books.Agenda.WakeFor(now.At + s_nextPassAfter);
+        return true;
+    }
+
+    private bool HasGivenUp(TaskId owner) =>
+        !books.Holds.IsHeld(owner) && books.Flights.Find(owner)?.Region != books.Self;
+}
