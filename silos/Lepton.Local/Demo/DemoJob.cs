@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Lepton.Local.Demo;
 
-/// <summary>A job of the demo. Its tasks count steps, report a loss and keep checkpoints, but compute nothing.</summary>
+/// <summary>A job of the demo. Its tasks report a loss and keep checkpoints, but compute nothing.</summary>
 /// <param name="At">The second of each round at which it is submitted.</param>
 /// <param name="Team">Names its queue too.</param>
 /// <param name="Gpus">What each task requests.</param>

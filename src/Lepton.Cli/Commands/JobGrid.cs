@@ -53,7 +53,9 @@ internal sealed class JobGrid(CommandContext context)
             ["GPUS"] = job.Devices is not { } devices ? null
                 : FormattableString.Invariant($"{Models(devices)}:{devices.Count:0.##}"),
             ["REGION"] = Some([.. job.Regions ?? [.. costs.Where(_ => job.EndedAt is not null).Select(RegionOf)]]),
-            ["COST"] = costs.Count == 0 || costs.Exists(one => one.Unpriced > 0) ? null : Usd(costs.Sum(one => one.Usd)),
+            ["COST"] = costs.Count == 0 || costs.Exists(one => one.Unpriced > 0)
+                ? null
+                : Usd(costs.Sum(one => one.Usd)),
         };
 
         static string RegionOf(CostItem line) => line.Key["region"];

@@ -7,7 +7,7 @@ using Lepton.Model;
 
 namespace Lepton.Hosting.ObjectStores;
 
-/// <summary>Models and data sets on the Hugging Face Hub. The version of each file is the commit of the submit.</summary>
+/// <summary>Models and data sets on the Hugging Face Hub. A file's version is the commit of the submit.</summary>
 /// <remarks>The token is sent only to the Hub itself, never to the hosts to which it redirects.</remarks>
 internal sealed partial class HubStore(StoreEntry entry, HttpClient? shared = null, string? token = null) : IObjectStore
 {
@@ -76,7 +76,7 @@ internal sealed partial class HubStore(StoreEntry entry, HttpClient? shared = nu
     private Uri Api(HubPath path, string rest) =>
         new(_hub, $"api/{(path.IsDataset ? "datasets" : "models")}/{path.Repository}/{rest}");
 
-    /// <summary>Finds the commit of a revision. A gated repository lists its files for anybody, so it is asked.</summary>
+    /// <summary>Finds the commit of a revision. A gated repository lists files for anybody, so it is asked.</summary>
     private async Task<(HubPath Path, string Commit)> Resolve(ObjectUri uri, CancellationToken cancel)
     {
         var path = PathOf(uri);
@@ -135,7 +135,7 @@ internal sealed partial class HubStore(StoreEntry entry, HttpClient? shared = nu
         }
     }
 
-    /// <summary>Follows redirects within the Hub. Returns a success, or a redirect with its address elsewhere.</summary>
+    /// <summary>Follows redirects within the Hub. Returns a success, or a redirect to another host.</summary>
     private async Task<(HttpResponseMessage Answer, Uri At)> Send(
         HttpMethod method, Uri at, ObjectUri uri, CancellationToken cancel)
     {

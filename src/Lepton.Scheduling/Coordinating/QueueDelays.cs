@@ -2,7 +2,7 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Coordinating;
 
-/// <summary>Prices the device time of each model by how much it delays the work that waits for any of several.</summary>
+/// <summary>Prices the device time of each model by how much it delays work that waits for any of several.</summary>
 /// <remarks>
 /// Without this price, a plan moves a wide job to a model on which it takes twice the device time, so that one narrow
 /// job starts. The whole queue then waits longer.

@@ -5,7 +5,7 @@ using Lepton.Simulation.Replaying;
 
 namespace Lepton.Benchmarks.Completion;
 
-/// <summary>Gives the jobs of a trace data sets. Their sizes and popularity are assumed, as no trace has them.</summary>
+/// <summary>Gives the jobs of a trace data sets. Their sizes and popularity are assumed.</summary>
 /// <remarks>The workloads of a suite are consecutive days, and the caches are kept from one to the next.</remarks>
 internal sealed class TraceInputs(double gigabit)
 {

@@ -14,7 +14,7 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
 {
     private static readonly TimeSpan s_abortWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>The region keeps an upload through a restart, so the parts that were sent are worth this wait.</summary>
+    /// <summary>The region keeps an upload through a restart, so its sent parts are worth this wait.</summary>
     private static readonly TimeSpan s_siloWithin = TimeSpan.FromMinutes(5);
 
     private readonly UploadClient _uploads = new(region, within);

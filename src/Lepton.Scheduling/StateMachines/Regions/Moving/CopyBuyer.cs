@@ -185,7 +185,7 @@ internal sealed class CopyBuyer(RegionBooks books)
         return demand;
     }
 
-    /// <summary>Notes that a copy is in progress, whole or failed. After a failure, tasks fetch for themselves.</summary>
+    /// <summary>Notes the state of a copy. After a failure, tasks fetch for themselves.</summary>
     private void Follow(Demand demand, Moment now)
     {
         if (now.At - demand.SeenAt > s_keptFor) _demands.Remove((demand.Inputs, demand.To));

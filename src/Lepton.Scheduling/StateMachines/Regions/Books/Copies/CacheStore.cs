@@ -5,7 +5,7 @@ using Lepton.Scheduling.Shell;
 namespace Lepton.Scheduling.StateMachines.Regions.Books.Copies;
 
 /// <summary>Lists the large inputs in the region's cache store, and evicts the least recently used.</summary>
-/// <remarks>The silo deletes the objects. A listed copy that lacks some costs their egress again, but no task.</remarks>
+/// <remarks>The silo deletes the objects. A listed copy that lacks some costs egress, but fails no task.</remarks>
 internal sealed class CacheStore(RegionBooks books)
 {
     /// <summary>The list is part of the region's row, so it is bounded.</summary>

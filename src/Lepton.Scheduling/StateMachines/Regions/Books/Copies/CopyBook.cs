@@ -71,7 +71,7 @@ internal sealed class CopyBook(RegionBooks books)
         return input.SizeBytes - older.DefaultIfEmpty().Max();
     }
 
-    /// <summary>The copy of one of the shape's inputs that a job is making in a region; null if there is none.</summary>
+    /// <summary>The copy of one of the shape's inputs that a job is making in a region, or null.</summary>
     public DataCopy? InProgress(TaskShape shape, RegionId to) => shape.Inputs
         .Where(input => MissingBytes(input, to) > 0)
         .Select(input => to == books.Self
