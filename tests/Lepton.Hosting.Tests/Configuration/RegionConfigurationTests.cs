@@ -207,7 +207,7 @@ public sealed class RegionConfigurationTests
             retention: {jobs: 1s, logBytes: 1B, sweepEvery: 2d}
             log: loud
             prices: [{item: "", usdPerHour: -1, spotUsdPerHour: -1}]
-            links: [{to: z, roundTripMs: -1, megabitPerSecond: 0, egressUsdPerGb: -1}]
+            links: [{to: Z!, roundTripMs: -1, megabitPerSecond: 0, egressUsdPerGb: -1}]
             """;
 
         var error = Assert.Throws<InvalidDataException>(() => RegionConfigurationFile.Parse(text, "bad.yaml"));
@@ -233,7 +233,7 @@ public sealed class RegionConfigurationTests
             "retention.jobs is '1s'.", "retention.logBytes is '1'.", "retention.sweepEvery is '2d'.",
             "log is 'loud'. Expected one of error, warning, information, debug.", "prices[0].item is ''.",
             "prices[0].usdPerHour is '-1'.", "prices[0].spotUsdPerHour is '-1'.",
-            "links[0].to is 'z'.", "links[0].roundTripMs is '-1'.", "links[0].megabitPerSecond is '0'.", "links[0].egressUsdPerGb is '-1'.",
+            "links[0].to is 'Z!'.", "links[0].roundTripMs is '-1'.", "links[0].megabitPerSecond is '0'.", "links[0].egressUsdPerGb is '-1'.",
         })
         {
             Assert.Contains(line, error.Message, StringComparison.Ordinal);

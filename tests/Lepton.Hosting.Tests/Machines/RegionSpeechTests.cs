@@ -28,7 +28,7 @@ public sealed class RegionSpeechTests
         typeof(KeepRows), typeof(ReadRows), typeof(ListRows), typeof(HomeLease), typeof(HoldingNews),
         typeof(TaskCopied), typeof(ClusterReport), typeof(Charge), typeof(UsageChanged), typeof(SenderGone),
         typeof(AskGrowth), typeof(RetireNode), typeof(LaunchMachine), typeof(ListMachines), typeof(TerminateMachine),
-        typeof(RevokeMachine), typeof(DescribePools), typeof(SubmitScheduled),
+        typeof(RevokeMachine), typeof(DescribePools), typeof(SubmitScheduled), typeof(ExpireCopies),
     ];
 
     [Fact]
