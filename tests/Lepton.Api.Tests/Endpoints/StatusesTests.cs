@@ -142,6 +142,7 @@ public sealed class StatusesTests : IAsyncLifetime
     {
         "keys" => """{"role":"viewer"}""",
         "secrets" => """{"name":"token","value":"x"}""",
+        "copies" => """{"action":"Drop","uri":"s3://a/b/","region":"us-east"}""",
         _ => "{}",
     };
 

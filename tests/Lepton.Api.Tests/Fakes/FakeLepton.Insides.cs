@@ -50,8 +50,24 @@ public sealed partial class FakeLepton
         return Task.FromResult(PageOf<FleetEvent>([.. Events], filter.Limit, filter.Cursor));
     }
 
-    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
-        Task.FromResult(new Page<DataSet> { Items = [], Total = 0, Truncated = false });
+    public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default)
+    {
+        Fail();
+        return Task.FromResult(PageOf<DataSet>([], 500, null));
+    }
+
+    public Task<FleetTimeline> GetTimelineAsync(
+        DateTimeOffset from, string? owner = null, CancellationToken cancel = default)
+    {
+        Fail();
+        throw new NotSupportedException("The fake has no timeline.");
+    }
+
+    public Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default)
+    {
+        Fail();
+        return Task.FromResult(new CopyChanged());
+    }
 
     public Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default)
     {
