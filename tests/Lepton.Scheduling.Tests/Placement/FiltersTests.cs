@@ -35,6 +35,7 @@ public sealed class FiltersTests
             GivesWholeDevices = teams is 2 or 3,
             IsSpot = teams is 4 or 5,
             IsOfPool = teams is 5 or 6,
+            HasSmallCache = teams >= 10,
             HoursLeft = teams switch { 8 => 2, 9 => 4, _ => null },
         });
 
@@ -53,6 +54,7 @@ public sealed class FiltersTests
                 TimeLimit = script <= 2 ? TimeSpan.FromHours(3) : null,
                 CheckpointEvery = spot >= 7 ? TimeSpan.FromMinutes(1) : null,
                 Preemptible = spot != 9,
+                Inputs = script >= 7 ? [PinnedInput.Of("set", new("s3://a/b", 100 * Gpus.GiB, "1"), Some.East)] : [],
             });
 
     /// <summary>Half of the nodes have one model only, on two islands: else what counts whole sets of devices would hardly ever matter.</summary>
@@ -94,6 +96,7 @@ public sealed class FiltersTests
         if (task.NodeSelector.TryGetValue("zone", out var zone) && zone != machine.Zone) return false;
         if (task.Constraints.Length > 0 && machine.Zone == "b") return false;
         if (task.Script is not null && !machine.RunsScripts) return false;
+        if (!task.Inputs.IsEmpty && machine.HasSmallCache) return false;
         if (machine.IsForOthers || machine.RunsAnotherTeamAlone) return false;
         if (machine.IsSpot ? task.Spot == SpotChoice.Never : task.Spot == SpotChoice.Only) return false;
         if (task.Spot == SpotChoice.Await && machine is { IsOfPool: true, IsSpot: false }) return false;
@@ -169,7 +172,8 @@ public sealed class FiltersTests
             Labels = ImmutableSortedDictionary<string, string>.Empty.Add("zone", machine.Zone),
             Taints = machine.Tainted ? [new Taint("team", "x", TaintEffect.NoSchedule)] : [],
             Devices = [.. machine.Devices.Select(d => d.Device with { IsWholeOnly = machine.GivesWholeDevices })],
-            Abilities = machine.RunsScripts ? ["files", "script"] : ["files"],
+            Abilities = machine.RunsScripts ? ["files", Ability.Inputs, "script"] : ["files", Ability.Inputs],
+            CacheBytes = (machine.HasSmallCache ? 99 : 101) * Gpus.GiB,
             Teams = machine.IsForOthers ? [new TenantId("other")] : [],
             TeamIsolation = machine.RunsAnotherTeamAlone ? TeamIsolation.Exclusive : TeamIsolation.None,
             DriverVersion = machine.IsNewDriver ? "580.65.06" : "570.10",
@@ -197,6 +201,8 @@ public sealed class FiltersTests
         int Cores, int Gib, string Zone, bool Tainted, bool Ready, bool HeldBack, bool IsNewDriver, bool HasCgroup, ImmutableArray<(Device Device, bool Healthy, int Held)> Devices)
     {
         public bool RunsScripts { get; init; }
+
+        public bool HasSmallCache { get; init; }
 
         public bool IsQuarantined { get; init; }
 

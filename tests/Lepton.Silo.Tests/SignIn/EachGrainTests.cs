@@ -27,6 +27,8 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
         [typeof(IClusterNews)] = grains =>
             Region(grains).AsReference<IClusterNews>().Take("none", new ClusterReport(9, false, [], [], "")),
         [typeof(ICoordinatorGrain)] = grains => grains.GetGrain<ICoordinatorGrain>(SignedInFleet.East).Wake(),
+        [typeof(IDataUseGrain)] = grains => grains.GetGrain<IDataUseGrain>(0).Read(
+            new SpentQuery { From = DateTimeOffset.UnixEpoch, To = DateTimeOffset.UtcNow }),
         [typeof(IEventGrain)] = grains => grains.GetGrain<IEventGrain>(0).List(new EventQuery()),
         [typeof(IFleetGrain)] = grains => grains.GetGrain<IFleetGrain>(0).Key(),
         [typeof(IGoodputGrain)] = grains => grains.GetGrain<IGoodputGrain>(0).Read(s_job, null),
@@ -52,6 +54,8 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
         [typeof(ITaskGrain)] = grains => grains.GetGrain<ITaskGrain>(new TaskId(s_job, 0).ToString()).Wake(),
         [typeof(ITaskIndexGrain)] = grains => grains.GetGrain<ITaskIndexGrain>(0).Count(s_job),
         [typeof(ITaskNews)] = grains => Region(grains).AsReference<ITaskNews>().Touched(1),
+        [typeof(ITimelineGrain)] = grains => grains.GetGrain<ITimelineGrain>(0).Read(
+            new SpentQuery { From = DateTimeOffset.UnixEpoch, To = DateTimeOffset.UtcNow }),
         [typeof(IUsageGrain)] = grains => grains.GetGrain<IUsageGrain>(SignedInFleet.East).Wake(),
         [typeof(IPoolGrain)] = grains => grains.GetGrain<IPoolGrain>(SignedInFleet.East).Wake(),
         [typeof(IVaultGrain)] = grains => grains.GetGrain<IVaultGrain>(SignedInFleet.East).Ask(new AskSecrets(0)),
