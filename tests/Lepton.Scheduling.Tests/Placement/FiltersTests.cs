@@ -54,7 +54,7 @@ public sealed class FiltersTests
                 TimeLimit = script <= 2 ? TimeSpan.FromHours(3) : null,
                 CheckpointEvery = spot >= 7 ? TimeSpan.FromMinutes(1) : null,
                 Preemptible = spot != 9,
-                Inputs = script >= 7 ? [PinnedInput.Of("set", new("s3://a/b", 100 * Gpus.GiB, "1"), Some.East)] : [],
+                Inputs = script == 4 ? [PinnedInput.Of("set", new("s3://a/b", 100 * Gpus.GiB, "1"), Some.East)] : [],
             });
 
     /// <summary>Half of the nodes have one model only, on two islands: else what counts whole sets of devices would hardly ever matter.</summary>

@@ -32,7 +32,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
         "PinInputs", "SignInputs", "CopyInput", "ExchangeMapItems", "ReadEarlierMap", "ReadMapRange",
-        "RemoveCluster", "SignUploadPart", "CompleteUpload", "AbortUpload",
+        "RemoveCluster", "SignUploadPart", "CompleteUpload", "AbortUpload", "ChangeCopy",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);
