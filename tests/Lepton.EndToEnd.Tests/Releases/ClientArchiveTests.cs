@@ -9,10 +9,11 @@ public sealed class ClientArchiveTests : IAsyncLifetime
 {
     private const string Wine = "/usr/lib/wine/wine64";
 
-    // Wine 8 ends .NET when it frees generated code that is protected against writes.
+    // Wine 8 ends .NET when it frees generated code that is protected against writes. It also cannot load the
+    // precompiled code of a single file.
     private const string Windows = """
         export WINEPREFIX=$HOME/wine WINEDEBUG=-all LC_ALL=C.UTF-8 DOTNET_EnableWriteXorExecute=0
-        export WINEDLLOVERRIDES='mshtml=;winemenubuilder.exe=;winedbg.exe='
+        export DOTNET_ReadyToRun=0 WINEDLLOVERRIDES='mshtml=;winemenubuilder.exe=;winedbg.exe='
         """;
 
     private readonly BareMachine _machine = new();
