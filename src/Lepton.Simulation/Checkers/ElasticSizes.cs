@@ -73,7 +73,7 @@ internal sealed class ElasticSizes(IWorldView world) : IChecker
         if (after.Current is not { End.Cause: AttemptEndCause.Resized } || before.Current is not { End: null }) return;
         if (after.Retries != before.Retries)
             Broken(after.Task, $"{after.Task} was preempted, and a retry was counted.");
-        if (after.Phase.IsTerminal() && !after.CancelAsked)
+        if (after.Phase.IsTerminal() && after is { CancelAsked: false, StoppedEarly: null })
             Broken(after.Task, $"{after.Task} was preempted, and ended as {after.Phase}.");
     }
 
