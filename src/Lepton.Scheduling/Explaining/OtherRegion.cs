@@ -56,7 +56,11 @@ internal static class OtherRegion
         {
             return shape.PinnedTo is { } pin
                 ? new(PendingReason.RegionNotAllowed, $"its input is a file in {pin}", "move the input to a store that other regions can read")
-                : OwnRegion.NotWithData(shape, peer.Region) ?? new(PendingReason.RegionNotAllowed, OwnRegion.OnlyIn(shape), $"add {peer.Region} to the regions of the task");
+                : OwnRegion.NotWithData(shape, peer.Region)
+                    ?? new(
+                        PendingReason.RegionNotAllowed,
+                        OwnRegion.OnlyIn(shape),
+                        $"add {peer.Region} to the regions of the task");
         }
 
         if (!peers.IsReachable(peer, now) || peer.Summary is not { } summary)

@@ -233,7 +233,8 @@ public sealed class RegionConfigurationTests
             "retention.jobs is '1s'.", "retention.logBytes is '1'.", "retention.sweepEvery is '2d'.",
             "log is 'loud'. Expected one of error, warning, information, debug.", "prices[0].item is ''.",
             "prices[0].usdPerHour is '-1'.", "prices[0].spotUsdPerHour is '-1'.",
-            "links[0].to is 'Z!'.", "links[0].roundTripMs is '-1'.", "links[0].megabitPerSecond is '0'.", "links[0].egressUsdPerGb is '-1'.",
+            "links[0].to is 'Z!'.", "links[0].roundTripMs is '-1'.",
+            "links[0].megabitPerSecond is '0'.", "links[0].egressUsdPerGb is '-1'.",
         })
         {
             Assert.Contains(line, error.Message, StringComparison.Ordinal);

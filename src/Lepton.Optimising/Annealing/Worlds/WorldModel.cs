@@ -13,7 +13,7 @@ public sealed record WorldPool(int Region, int Kind, double UsdPerDeviceHour, do
     /// <summary>Replaces <see cref="WorldWeights.WaitSeconds"/> for this pool.</summary>
     internal double? WaitSeconds { get; init; }
 
-    /// <summary>The seconds that waiting tasks lose, all together, for each second in which a device is taken.</summary>
+    /// <summary>The seconds that waiting tasks lose together for each second that a device is taken.</summary>
     internal double Delay { get; init; }
 }
 

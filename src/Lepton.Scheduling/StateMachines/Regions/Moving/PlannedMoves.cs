@@ -151,7 +151,8 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
             .Where(piece => reporter.ClassOf(piece.First, piece.Members, reach).Key == key)
             .Where(piece => kind == 0 || RelativeSpeeds.KindOf(books.WorkOf(piece.First, now)) == kind)
             .Select(piece => (piece.First, Count: reporter.CountOf(piece.Members, reach, now)))
-            .Where(piece => isRollback || order.Forecast is not { } forecast || Matches(piece.Count, forecast, order.To))
+            .Where(piece => isRollback || order.Forecast is not { } forecast
+                || Matches(piece.Count, forecast, order.To))
             .OrderBy(piece => Math.Floor(Math.Abs(Math.Log2(piece.Count.Left / order.Forecast?.Left ?? 1))))
             .ThenBy(piece => piece.Count.Lost)
             .ThenBy(piece => piece.First.Task);
