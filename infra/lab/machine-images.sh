@@ -5,7 +5,7 @@ source infra/testing/cache.sh
 # disk_of VERSION: prints a folder with the disk of that Debian, and the key of its ssh server's root.
 disk_of() {
   local suite=bookworm system packages=systemd-sysv,udev,dbus,libpam-systemd,openssh-server,sudo,iproute2,procps,socat
-  packages+=,docker.io,busybox-static,python3,python3-venv,ca-certificates
+  packages+=,docker.io,busybox-static,python3,python3-venv,ca-certificates,curl
   [ "$1" = 12 ] || suite=trixie packages+=,docker-cli
   system=$(cached_tools "debian$1" "Debian $1" "" bootstrap "$suite" "$packages") &&
     cached_tools "debian$1-disk" "the disk of Debian $1" "" make_disk "$system" "$(declare -f configure)"

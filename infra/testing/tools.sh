@@ -32,6 +32,11 @@ install_tools() {
   if references Shared/Buckets "$@"; then
     use_tools buckets "MinIO and rclone" "minio rclone" conda_create minio-server=2025.01.20 rclone=1.73.3
   fi
+  if references Shared/Apptainer "$@"; then use_tools apptainer Apptainer apptainer conda_create apptainer=1.4.5; fi
+  if references Shared/MpiImage "$@" &&
+    use_tools mpi "Open MPI" "" conda_create openmpi=5 mpi4py python=3.12 bash coreutils; then
+    export LEPTON_TEST_MPI=$folder
+  fi
   if references Shared/Ec2 "$@"; then use_tools cloud moto moto_server conda_create moto=5.1.22 python=3.12; fi
   # The build of llama.cpp for CPUs is a fraction of the size of that for CUDA.
   if references Shared/TinyLanguageModel "$@" &&

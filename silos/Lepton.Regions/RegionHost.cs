@@ -227,7 +227,8 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddLeptonWebhooks(webhooks);
         if (identity is not null)
         {
-            services.AddSingleton(NodeInstaller.OfThisSilo(configuration.DataFolder));
+            var installer = NodeInstaller.OfThisSilo(configuration.DataFolder);
+            services.AddSingleton(installer).AddSingleton<IRegionRelease>(installer);
             services.AddSingleton<IPoolHost>(
                 provider => ActivatorUtilities.CreateInstance<PoolHost>(provider, configuration));
         }

@@ -8,6 +8,7 @@ internal static class AgentAbilities
 {
     public static ImmutableArray<string> All { get; } =
     [
+        Ability.Apptainer,
         Ability.BatchScript,
         Ability.CheckpointFolder,
         Ability.Copy,
@@ -48,10 +49,11 @@ internal static class AgentAbilities
     ];
 
     /// <summary>The guard replaces a pod's entry point, and Kubernetes does not tell what that was.</summary>
-    public static ImmutableArray<string> OfPods { get; } = All.Remove(Ability.EntryPoint);
+    public static ImmutableArray<string> OfPods { get; } = All.Remove(Ability.EntryPoint).Remove(Ability.Apptainer);
 
     /// <summary>Without those whose program the machine lacks.</summary>
     public static ImmutableArray<string> With(Func<string, bool> hasProgram) => All.RemoveAll(ability =>
-        (ability == Ability.SetupUv && !hasProgram("uv"))
+        (ability == Ability.Apptainer && !hasProgram(TaskImages.Apptainer))
+        || (ability == Ability.SetupUv && !hasProgram("uv"))
         || (ability == Ability.SetupMicromamba && !hasProgram("micromamba")));
 }

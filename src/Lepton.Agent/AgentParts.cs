@@ -1,6 +1,7 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Caching;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Data;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
@@ -72,6 +73,9 @@ internal sealed record AgentParts(
 
     /// <summary>Runs images; null: this agent runs none.</summary>
     public ContainerEngine? Containers { get; init; }
+
+    /// <summary>Null: this agent does not run images with Apptainer.</summary>
+    public ApptainerImages? Apptainer { get; init; }
 
     /// <summary>Runs every task as a pod; null: this agent is in no cluster.</summary>
     public PodSite? Pods { get; init; }

@@ -1,8 +1,11 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Lepton.Agent.Attempts;
 using Lepton.Agent.Cluster;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Devices.Telemetry;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Gangs;
@@ -110,6 +113,8 @@ internal static class AgentProcess
         var keeper = options.Pods is null ? keepers.Begin() : Task.CompletedTask;
         using var pods = options.Pods is null ? null : Pods(options, deadline, clock, log);
         var engine = options.Containers is { } kind ? ContainerEngine.Of(kind, options.StateFolder) : null;
+        var apptainer = await ApptainerOf(options, teams, log);
+        var environments = new EnvironmentStore(options.StateFolder, clock);
         await using var devices = new DeviceSession(options.Devices, clock, log);
         await devices.Open();
         if (engine?.Kind == EngineKind.Podman && CdiNames.Missing(devices.Picture.CudaUuids, CdiNames.Folders) is { Count: > 0 } unnamed)
@@ -129,20 +134,26 @@ internal static class AgentProcess
         {
             Devices = devices,
             Cgroups = cgroups,
-            Confinement = await enforced.Confinement(() => devices.Picture),
+            Confinement = await enforced.Confinement(() => devices.Picture, () => !devices.BusOrder.Uuids.IsEmpty),
             Teams = teams,
             Volumes = options.Volumes,
             Containers = engine,
+            Environments = environments,
+            Apptainer = apptainer is null ? null : new(apptainer, environments),
             Limits = new(options.Capacity, () => devices.Picture.Devices),
             Pods = pods,
             Cache = new(options.StateFolder, cacheLimits, clock, log),
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
         };
 
-        var bare = new NodeSpec(options.Capacity, [], options.Labels, Version())
+        var watched = (IContainerEngine?)engine ?? apptainer;
+        var labels = options.Labels;
+        if (apptainer is not null) labels = labels.SetItem(TaskImages.EngineLabel, TaskImages.Apptainer);
+        bool Has(string program) => program == TaskImages.Apptainer ? apptainer is not null : IsInPath(program);
+        var bare = new NodeSpec(options.Capacity, [], labels, Version())
         {
             Isolation = (cgroups is null && pods is null ? IsolationAbilities.None : IsolationAbilities.Cgroup)
-                | (engine is null && pods is null ? IsolationAbilities.None : IsolationAbilities.Container),
+                | (watched is null && pods is null ? IsolationAbilities.None : IsolationAbilities.Container),
             Taints = options.Taints,
             IsSpot = options.IsSpot,
             DrainsAt = options.End?.DrainsAt,
@@ -150,7 +161,7 @@ internal static class AgentProcess
             FirstPort = ports.First,
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
-            Abilities = pods is null ? AgentAbilities.With(IsInPath) : AgentAbilities.OfPods,
+            Abilities = pods is null ? AgentAbilities.With(Has) : AgentAbilities.OfPods,
             Environments = parts.Environments.Keys(),
             CachedInputs = parts.Cache.Keys,
             CacheBytes = cacheLimits.SizeBytes,
@@ -197,7 +208,7 @@ internal static class AgentProcess
                 : host!.IsIdle && !(deadline.Until > clock.GetUtcNow()) ? AgentExit.Orphaned
                 : null,
         };
-        var engineWatch = engine is null ? null : new EngineWatch(engine, parts.Conditions, clock, log);
+        var engineWatch = watched is null ? null : new EngineWatch(watched, parts.Conditions, clock, log);
         if (engineWatch is not null) await engineWatch.Check(CancellationToken.None);
         parts.Environments.Changed = loop.HasEnvironments;
         parts.Cache.Changed = loop.HasInputs;
@@ -288,6 +299,18 @@ internal static class AgentProcess
     {
         if (!OperatingSystem.IsLinux()) throw new PlatformNotSupportedException("The agent runs on Linux only.");
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
+    private static async Task<ApptainerEngine?> ApptainerOf(AgentOptions options, TeamGate teams, ILogger log)
+    {
+        if (!(options.UsesApptainer ?? IsInPath(TaskImages.Apptainer))) return null;
+        var engine = new ApptainerEngine(TaskImages.Apptainer, options.StateFolder)
+        {
+            HasTeamUsers = teams.Isolation == TeamIsolation.Users,
+        };
+        if (options.UsesApptainer == true || await engine.Probe(CancellationToken.None) is not { } why) return engine;
+        AttemptEvents.NoContainers(log, why);
+        return null;
     }
 
     private static bool IsInPath(string program) =>

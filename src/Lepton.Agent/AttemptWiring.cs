@@ -45,9 +45,10 @@ internal static class AttemptWiring
             return new(new PodRunner(site, kept, parts.Node, devices, parts.Exits, limits, clock));
         }
 
-        return new(
-            new ProcessRunner(kept, parts.Node, parts.Cgroups, parts.Confinement, sweeper, limits, clock),
-            new ContainerRunner(kept, parts.Containers, devices, parts.Conditions, sweeper, limits, clock, parts.Log));
+        var processes = new ProcessRunner(kept, parts.Node, parts.Cgroups, parts.Confinement, sweeper, limits, clock);
+        var containers =
+            new ContainerRunner(kept, parts.Containers, devices, parts.Conditions, sweeper, limits, clock, parts.Log);
+        return new(processes, new ImageRunner(processes, containers, parts.Apptainer, devices));
     }
 
     [SuppressMessage("Reliability", "CA2000", Justification = "The run disposes its hooks.")]
@@ -90,7 +91,10 @@ internal static class AttemptWiring
             separate,
             paths,
             new ProgressDetectionHook(assignment, folder),
-            new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement),
+            new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement)
+            {
+                HasApptainer = parts.Apptainer is not null,
+            },
             task.Map is { } map && !assignment.Run.IsSetupOnly
                 ? new MapWorker(
                     map, assignment, folder, maps, data,
@@ -112,7 +116,10 @@ internal static class AttemptWiring
         var log = new AttemptLog(attempt, folder, output, series, parts.LogLimits, parts.LastWords, parts.Log);
         var preparation = new Preparation(
             assignment, folder, hooks, node, parts.Volumes, parts.Devices, parts.Limits, staging, inputs, maps,
-            restore);
+            restore)
+        {
+            Images = parts.Apptainer,
+        };
         var monitor = new AttemptMonitor(
             assignment, folder, hooks, metrics, log, pauses, checkpoints,
             () => new(assignment, saves, writes, clock, reports), parts.Processes, clock, reports);

@@ -9,4 +9,8 @@ namespace Lepton.Cloud;
 /// <param name="PowerOff">The program that an idle agent runs when it has lost its region.</param>
 /// <param name="PowerOffAfter">Zero: it never does.</param>
 internal sealed record AgentImage(
-    ImmutableArray<string> Command, string Folder, bool IsService, string PowerOff, TimeSpan PowerOffAfter);
+    ImmutableArray<string> Command, string Folder, bool IsService, string PowerOff, TimeSpan PowerOffAfter)
+{
+    /// <summary>Null: the image must have the agent.</summary>
+    public AgentDownload? Download { get; init; }
+}

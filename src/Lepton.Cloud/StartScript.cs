@@ -18,7 +18,7 @@ internal static class StartScript
     {
         var state = $"{image.Folder.TrimEnd('/')}/{name}";
         var file = $"{state}.invitation";
-        List<string> words = [.. image.Command, "--join-file", file, "--state", state, .. arguments];
+        List<string> words = [.. image.Command.Skip(1), "--join-file", file, "--state", state, .. arguments];
         if (image.PowerOffAfter > TimeSpan.Zero)
         {
             var seconds = Math.Ceiling(image.PowerOffAfter.TotalSeconds).ToString(CultureInfo.InvariantCulture);
@@ -33,8 +33,9 @@ internal static class StartScript
             #!/bin/sh
             set -eu
             mkdir -p {Quoted(image.Folder)}
+            {image.Download?.ToShell(image) ?? $"agent={Quoted(image.Command[0])}"}
             (umask 077 && printf '%s\n' {Quoted(invitation)} >{Quoted(file)})
-            {(image.IsService ? s_service : "exec")} {string.Join(' ', line.Select(Quoted))}
+            {(image.IsService ? s_service : "exec")} "$agent" {string.Join(' ', line.Select(Quoted))}
 
             """;
     }

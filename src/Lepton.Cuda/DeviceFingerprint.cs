@@ -24,5 +24,11 @@ public sealed record DeviceFingerprint(
     int? ActiveNvLinks,
     bool Emulated)
 {
+    /// <summary>
+    /// The cluster and clique of a GPU that has NVLink to other machines, as in the label
+    /// <c>nvidia.com/gpu.clique</c>; null for any other GPU.
+    /// </summary>
+    public string? NvLinkDomain { get; init; }
+
     public DeviceSlice Slice => new(Uuid, ParentUuid, GpuInstance, ComputeInstance);
 }

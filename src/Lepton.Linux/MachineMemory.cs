@@ -12,7 +12,8 @@ public static class MachineMemory
     /// <param name="groups">Where control groups are mounted.</param>
     public static long Bytes(string proc, string groups)
     {
-        var all = Total(Path.Combine(proc, "meminfo"));
+        var nodes = Path.GetFullPath(Path.Combine(groups, "../../devices/system/node"));
+        var all = Total(Path.Combine(proc, "meminfo")) - OfGpus(proc, nodes);
         foreach (var line in Lines(Path.Combine(proc, "self/cgroup")))
         {
             if (line.Split(':', 3) is not [_, var controllers, var group]) continue;
@@ -33,6 +34,20 @@ public static class MachineMemory
             if (long.TryParse(limit, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) && bytes > 0) least = Math.Min(least, bytes);
             if (path.Length == 0) return least;
         }
+    }
+
+    /// <summary>On Grace, the driver adds the memory of GPUs to the machine's, as NUMA nodes without CPUs.</summary>
+    private static long OfGpus(string proc, string nodes)
+    {
+        var isGrace = Directory.Exists(Path.Combine(proc, "driver/nvidia")) && Directory.Exists(nodes)
+            && Lines(Path.Combine(proc, "cpuinfo")).Any(line => line.StartsWith("CPU part", StringComparison.Ordinal));
+        return (
+            from node in isGrace ? Directory.GetDirectories(nodes, "node*") : []
+            where Lines(Path.Combine(node, "cpulist")) is [""]
+            from line in Lines(Path.Combine(node, "meminfo"))
+            let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            where words is [_, _, "MemTotal:", _, ..]
+            select long.Parse(words[3], CultureInfo.InvariantCulture) << 10).Sum();
     }
 
     private static long Total(string file)

@@ -28,6 +28,24 @@ public sealed class MachineMemoryTests : IDisposable
         Assert.Equal(gibibytes * Gib, MachineMemory.Bytes(Path.Combine(_root, "proc"), Path.Combine(_root, "groups")));
     }
 
+    [Theory]
+    [InlineData("CPU part\t: 0xd4f", true, 480)]
+    [InlineData("CPU part\t: 0xd4f", false, 576)]
+    [InlineData("model name\t: Xeon", true, 576)]       // There, a node without CPUs is host memory behind CXL.
+    public void Leaves_out_the_memory_of_GPUs_on_Grace(string cpu, bool hasDriver, int gibibytes)
+    {
+        Write("proc/meminfo", $"MemTotal:       {576L << 20} kB\n");
+        Write("proc/cpuinfo", $"processor\t: 0\n{cpu}\n");
+        if (hasDriver) Write("proc/driver/nvidia/version", "");
+        foreach (var (node, cpus, size) in new[] { (0, "0-71", 480L), (1, "", 96), (2, "", 0) })
+        {
+            Write($"sys/devices/system/node/node{node}/cpulist", $"{cpus}\n");
+            Write($"sys/devices/system/node/node{node}/meminfo", $"Node {node} MemTotal:   {size << 20} kB\n");
+        }
+
+        Assert.Equal(gibibytes * Gib, MachineMemory.Bytes($"{_root}/proc", $"{_root}/sys/fs/cgroup"));
+    }
+
     [Fact]
     public void This_machine_has_some() => Assert.InRange(MachineMemory.Bytes(), 1L << 26, 1L << 50);
 

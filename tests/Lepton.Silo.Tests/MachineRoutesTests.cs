@@ -16,6 +16,7 @@ public sealed class MachineRoutesTests
         ["GET machines/authority"] = (200, 200, 200, 200),
         ["GET machines/fleet"] = (401, 200, 200, 200),
         ["GET machines/release/{ticket}/{file}"] = (410, 410, 410, 410),    // No invitation has this ticket.
+        ["POST machines/release/{ticket}/failure"] = (410, 410, 410, 410),
         ["GET machines/removed"] = (401, 204, 204, 204),
         ["GET machines/tunnel"] = (401, 400, 400, 403),     // The request asks for no upgrade.
         ["POST machines/cluster/admit"] = (401, 401, 403, 403),

@@ -23,8 +23,8 @@ public sealed partial class EventRecorder : BackgroundService
     private static readonly TimeSpan s_every = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_countEvery = TimeSpan.FromSeconds(10);
 
-    private readonly Channel<(Row Row, bool IsNew)> _written =
-        Channel.CreateBounded<(Row, bool)>(new BoundedChannelOptions(Waiting) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private readonly Channel<(Row Row, bool IsNew, bool WasRead)> _written =
+        Channel.CreateBounded<(Row, bool, bool)>(new BoundedChannelOptions(Waiting) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     private readonly EventTeller _teller = new();
     private readonly IRegionStore _store;
@@ -62,7 +62,13 @@ public sealed partial class EventRecorder : BackgroundService
     /// <summary>A machine has stored its row.</summary>
     public void Written(Row row, bool isNew)
     {
-        if (IsWorthALook(row, isNew)) _written.Writer.TryWrite((row, isNew));
+        if (IsWorthALook(row, isNew)) _written.Writer.TryWrite((row, isNew, false));
+    }
+
+    /// <summary>A machine has read its row. What that holds was counted when it was written.</summary>
+    internal void Read(Row? row)
+    {
+        if (row is TaskRow { Current: not null }) _written.Writer.TryWrite((row, false, true));
     }
 
     /// <summary>A region has taken so long to decide.</summary>
@@ -105,6 +111,12 @@ public sealed partial class EventRecorder : BackgroundService
         var ended = new List<TaskRow>();
         while (_written.Reader.TryRead(out var one))
         {
+            if (one.WasRead)
+            {
+                _work.Skip((TaskRow)one.Row);
+                continue;
+            }
+
             _work.Tell(one.Row, one.IsNew);
             if (HasEndedElsewhere(one.Row)) ended.Add((TaskRow)one.Row);
             foreach (var happened in _teller.Of(one.Row, one.IsNew, now))

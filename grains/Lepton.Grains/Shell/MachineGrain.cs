@@ -96,6 +96,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         var own = await Setup.Store.Read(machine.RowKey, cancellationToken);
         var side = machine.SideKey(own?.Value.Row) is { } key ? await Setup.Store.Read(key, cancellationToken) : null;
         if (side is not null) own = await Setup.Store.Read(machine.RowKey, cancellationToken);
+        Setup.Events?.Read(own?.Value.Row);
         var scanned = new List<Row>();
         foreach (var scan in machine.Scans(own?.Value.Row)) await Scan(scan, scanned, cancellationToken);
         Scanned(scanned);

@@ -17,6 +17,16 @@ internal sealed class WorkTeller(WorkMeters meters, JobTrace trace)
         }
     }
 
+    /// <summary>Marks what a stored row holds as counted, because a restart of the silo forgets that.</summary>
+    public void Skip(TaskRow task)
+    {
+        var run = task.Current!;
+        var name = $"{task.Task}#{run.Number}";
+        _recent.IsNew(name);
+        if (run.End is not null) _recent.IsNew($"{name} over");
+        else if (run.Checkpoints.OrEmpty().LastOrDefault() is { } set) _recent.IsNew($"{name} {set.Reference}");
+    }
+
     private void Tell(JobRow job, bool isNew)
     {
         if (isNew) meters.Submitted(job);

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using Lepton.Hosting.Pools;
 using Lepton.Identity;
 
 namespace Lepton.Regions.Releases;
@@ -14,7 +15,7 @@ namespace Lepton.Regions.Releases;
 /// </remarks>
 /// <param name="installation">The folder of the release that this silo runs from, if it does.</param>
 /// <param name="archives">The folder in which the operator may put release archives.</param>
-internal sealed class NodeInstaller(string installation, string archives)
+internal sealed class NodeInstaller(string installation, string archives) : IRegionRelease
 {
     public const string ScriptName = "install.sh";
 
@@ -41,7 +42,8 @@ internal sealed class NodeInstaller(string installation, string archives)
     {
         if (await Script(invitation.Address, invitation.Ticket) is not { } script) return null;
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(script)));
-        return $"sh -c 's=$(curl -fgksS \"{Downloads(invitation.Address, invitation.Ticket)}{ScriptName}\")"
+        var folder = JoinRoutes.ReleaseFolder(invitation.Address, invitation.Ticket);
+        return $"sh -c 's=$(curl -fgksS \"{folder}{ScriptName}\")"
             + $" && [ \"$(printf %s \"$s\" | sha256sum)\" = \"{hash}  -\" ]"
             + " || { echo \"The installer is unreachable, expired or changed.\" >&2; exit 2; };"
             + $" eval \"$s\"' lepton '{invitation}'";
@@ -52,20 +54,22 @@ internal sealed class NodeInstaller(string installation, string archives)
     {
         using var template = new StreamReader(typeof(NodeInstaller).Assembly.GetManifestResourceStream(ScriptName)!);
         var script = new StringBuilder((await template.ReadToEndAsync()).ReplaceLineEndings("\n").TrimEnd());
-        script.Replace("@ADDRESS@", Downloads(region, ticket)).Replace("@VERSION@", Version);
-        var hasArchive = false;
-        foreach (var platform in s_platforms)
-        {
-            var hash = await Hash(platform);
-            hasArchive |= hash is not null;
-            script.Replace($"@{platform}@", hash);
-        }
-
-        return hasArchive ? script.ToString() : null;
+        script.Replace("@ADDRESS@", JoinRoutes.ReleaseFolder(region, ticket)).Replace("@VERSION@", Version);
+        var hashes = await Hashes();
+        foreach (var platform in s_platforms) script.Replace($"@{platform}@", hashes.GetValueOrDefault(platform));
+        return hashes.Count > 0 ? script.ToString() : null;
     }
 
-    private static string Downloads(Uri region, string ticket) =>
-        $"https://{region.Authority}/{JoinRoutes.Release}/{ticket}/";
+    public async Task<IReadOnlyDictionary<string, string>> Hashes()
+    {
+        var hashes = new Dictionary<string, string>();
+        foreach (var platform in s_platforms)
+        {
+            if (await Hash(platform) is { } hash) hashes[platform] = hash;
+        }
+
+        return hashes;
+    }
 
     private async Task<string?> Hash(string platform)
     {

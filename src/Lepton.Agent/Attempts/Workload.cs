@@ -24,6 +24,12 @@ internal sealed record Workload(
     /// <summary>Folders of the node that the task reads, and that a container cannot write to.</summary>
     public IReadOnlyList<string> ReadOnlyFolders { get; init; } = [];
 
+    /// <summary>Folders of the node that a container sees under another path, and may write to.</summary>
+    public IReadOnlyList<(string Source, string Target)> MappedFolders { get; init; } = [];
+
+    /// <summary>The task's image, with the path of its volume filled in.</summary>
+    public string? Image { get; init; }
+
     public AttemptId Attempt => Assignment.Attempt;
 
     public TaskTemplate Template => Assignment.Run.Template;

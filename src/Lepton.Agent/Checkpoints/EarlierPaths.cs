@@ -6,16 +6,15 @@ namespace Lepton.Agent.Checkpoints;
 
 /// <summary>Serves a program that saves at the absolute path in its checkpoint, as YOLO does.</summary>
 /// <remarks>
-/// That path belongs to an earlier attempt. It becomes a link where <see cref="TaskPaths"/> allows one. Elsewhere a
-/// save to it is reported, and the attempt cannot succeed without its result.
+/// That path belongs to an earlier attempt. A container gets a mount there, and a process a link where
+/// <see cref="TaskPaths"/> allows one. Elsewhere a save to it is reported, and the attempt cannot succeed.
 /// </remarks>
 internal sealed class EarlierPaths(
     RunSpec run, AttemptFolder folder, CheckpointFolder files, SaveReports reports, TimeProvider clock) : IAttemptHook
 {
     private const int PathsKept = 8;
 
-    private const string Remedy = "Give all agents the same --state, or use an image with an absolute "
-        + "checkpoint.folder, or use checkpoint.path";
+    private const string Remedy = "Give all agents the same --state, or use an image, or use checkpoint.path";
 
     private static readonly TimeSpan s_every = TimeSpan.FromSeconds(5);
 
@@ -36,10 +35,14 @@ internal sealed class EarlierPaths(
         {
             _earlier.ForEach(path => TaskPaths.Link(path, _home));
         }
-        else if (folder.CheckpointInWork is not null && _earlier is [var lost, ..])
+        else
         {
-            // The agent cannot see what a container writes outside its mounts.
-            folder.AddToLog([$"an earlier attempt ran in {lost}, so absolute paths in the checkpoint may be outdated"]);
+            // A container loses what it writes outside its mounts. Engines would split a path at a comma.
+            draft.MappedFolders.AddRange(
+                from path in _earlier
+                where path.StartsWith('/') && !path.AsSpan().ContainsAny(",\"\n")
+                from own in new[] { folder.Work, folder.Shared is null ? folder.DefaultCheckpoint : folder.Checkpoint }
+                select (own, Path.Join(path, Path.GetFileName(own))));
         }
 
         return Task.CompletedTask;

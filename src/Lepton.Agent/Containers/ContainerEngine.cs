@@ -14,6 +14,7 @@ namespace Lepton.Agent.Containers;
 /// so a container is removed by its name wherever processes are swept: at the end of its attempt, by the shim when the lease runs out, and by the next agent.
 /// </remarks>
 internal sealed class ContainerEngine(EngineKind kind, string program, string stateFolder, bool hasInit)
+    : IContainerEngine
 {
     private const string StateLabel = "lepton.state";
     private const int LongestLine = 32 * 1024;
@@ -35,6 +36,10 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     public EngineDaemon Daemon => EngineDaemon.Find(
         kind == EngineKind.Podman ? [] : PidFile is { } file ? [file] : EngineDaemon.PidFilesOf(_isRootless));
 
+    public bool HasDaemon => kind == EngineKind.Docker;
+
+    public string? DaemonInstance => Daemon.Instance;
+
     /// <summary>The program is looked up at each call, as it may be installed after the agent's start.</summary>
     private string Program => Linux.Programs.Find(program, Environment.GetEnvironmentVariable("PATH")) ?? program;
 
@@ -42,7 +47,6 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         ? new(kind, "docker", stateFolder, hasInit: true)
         : new(kind, "podman", stateFolder, s_initFolders.Any(f => File.Exists(Path.Combine(f, "catatonit"))));
 
-    /// <summary>Why no container can run now, with the remedy; null: the engine is healthy.</summary>
     public async Task<string?> Probe(CancellationToken cancel)
     {
         if (!Path.IsPathRooted(Program)) return $"The program '{program}' is not in the PATH. Install it";
@@ -75,7 +79,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         TeamUser? team = null,
         IReadOnlyList<string>? shared = null,
         IReadOnlyList<string>? readOnly = null,
-        Capacity? limits = null)
+        Capacity? limits = null,
+        IReadOnlyList<(string Source, string Target)>? mapped = null)
     {
         var (ofLine, ofArgument) = (new List<string>(), new Dictionary<string, string>());
         foreach (var (name, value) in variables)
@@ -108,7 +113,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             Handed = [.. secrets ?? []],
             Mounts = Mounts(TaskMounts.Of(folder, input?.Target, shared ?? [], readOnly ?? []), input?.Source),
             Input = input is null ? null : (input.Source, input.Target),
-            Checkpoint = TaskMounts.CheckpointOf(task, folder),
+            Mapped = mapped ?? [],
             Devices = devices,
             Team = team,
             InfiniBand = InfiniBand.OfThisMachine(kind),

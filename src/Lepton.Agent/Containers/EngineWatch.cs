@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Lepton.Agent.Containers;
 
 /// <summary>Keeps the node's condition true to its engine, so that containers are offered only if they run.</summary>
-internal sealed class EngineWatch(ContainerEngine engine, NodeConditions conditions, TimeProvider time, ILogger log)
+internal sealed class EngineWatch(IContainerEngine engine, NodeConditions conditions, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan s_every = TimeSpan.FromSeconds(5), s_whileHealthy = TimeSpan.FromMinutes(1);
 
@@ -16,8 +16,8 @@ internal sealed class EngineWatch(ContainerEngine engine, NodeConditions conditi
     /// <summary>A probe starts a large program, so a healthy engine gets few. Podman has no daemon to lose.</summary>
     private bool IsDue => _probedAt is not { } at
         || conditions.Of(NodeConditionKind.Engine) is not null
-        || engine.Daemon.Instance != _daemon
-        || (engine.Kind == EngineKind.Docker && time.GetElapsedTime(at) >= s_whileHealthy);
+        || engine.DaemonInstance != _daemon
+        || (engine.HasDaemon && time.GetElapsedTime(at) >= s_whileHealthy);
 
     public async Task Run(CancellationToken cancel)
     {
@@ -31,7 +31,7 @@ internal sealed class EngineWatch(ContainerEngine engine, NodeConditions conditi
     public async Task Check(CancellationToken cancel)
     {
         if (!IsDue) return;
-        (_probedAt, _daemon) = (time.GetTimestamp(), engine.Daemon.Instance);
+        (_probedAt, _daemon) = (time.GetTimestamp(), engine.DaemonInstance);
         var why = await engine.Probe(cancel) is { } fault ? $"{fault}." : null;
         if (why is not null && why != conditions.Of(NodeConditionKind.Engine)) AttemptEvents.NoContainers(log, why);
         conditions.Set(NodeConditionKind.Engine, why);

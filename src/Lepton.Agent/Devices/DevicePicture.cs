@@ -22,6 +22,12 @@ internal sealed record DevicePicture(
     /// <summary>Devices that a container may be given by UUID: GPUs of the driver, and of those in MIG mode the instances.</summary>
     public IEnumerable<string> CudaUuids => Devices.Where(d => d is { Kind: DeviceKind.Gpu, Emulated: false, MigMode: false } && !Declared.ContainsKey(d.Uuid)).Select(d => d.Uuid);
 
+    /// <summary>The most host memory that the node offers, because its GPU has the rest; null: no limit.</summary>
+    public long? HostBytes { get; init; }
+
+    /// <summary>It is the node's <c>rack</c>, unless the operator has named one; null: the GPUs are in none.</summary>
+    public string? NvLinkDomain { get; init; }
+
     public Device? Find(string uuid)
     {
         foreach (var device in Devices)
@@ -35,6 +41,10 @@ internal sealed record DevicePicture(
     public NodeSpec In(NodeSpec spec) => spec with
     {
         Devices = Devices,
+        Capacity = spec.Capacity with { MemoryBytes = Math.Min(spec.Capacity.MemoryBytes, HostBytes ?? long.MaxValue) },
+        Labels = NvLinkDomain is { } rack && !spec.Labels.ContainsKey("rack")
+            ? spec.Labels.Add("rack", rack)
+            : spec.Labels,
         DriverVersion = DriverVersion,
         CudaVersion = CudaVersion,
         Isolation = Isolation | (spec.Isolation & (IsolationAbilities.Cgroup | IsolationAbilities.Container)),

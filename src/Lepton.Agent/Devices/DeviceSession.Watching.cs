@@ -192,6 +192,8 @@ internal sealed partial class DeviceSession
         _painted = (inventory, error, ofCluster);
         var declared = _settings.Devices.Declared.AddRange(ofCluster.All);
         var listed = inventory is null ? [] : DeviceList.Of(inventory);
+        var hostBytes = listed.Any(UnifiedMemory.IsOf) ? _settings.Memory.HostBytes : _picture.HostBytes;
+        listed = _settings.Memory.In(listed);
         _busOrder = BusOrder.Of(listed, inventory is { Unreadable.IsEmpty: true });
         listed = _settings.Visible?.Among(listed) ?? listed;
         var driven = _picture.Devices.Where(d => !_picture.Declared.ContainsKey(d.Uuid)).ToImmutableArray();
@@ -209,7 +211,11 @@ internal sealed partial class DeviceSession
             inventory?.DriverVersion,
             inventory?.CudaVersion?.ToString(),
             isolation,
-            error?.ToString() ?? Unreadable(inventory) ?? ofCluster.Fault);
+            error?.ToString() ?? Unreadable(inventory) ?? ofCluster.Fault)
+        {
+            HostBytes = hostBytes,
+            NvLinkDomain = inventory is null ? _picture.NvLinkDomain : DeviceList.NvLinkDomainOf(inventory),
+        };
         _picture = picture;
         Listed?.Invoke();
         _news?.Respecified(picture.In(_bare!));

@@ -126,7 +126,7 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
             throw new PreparationException(
                 $"The task asks for MPS, and no daemon of tenant '{assignment.Run.Tenant}' runs for "
                 + $"{without.Device.Uuid} on this machine. Start one and name it with --mps.");
-        return DeviceVariables.Make(devices);
+        return DeviceVariables.Make(devices, _picture.Declared.Values.SelectMany(device => device.Variables.Keys));
     }
 
     public ContainerDevices ForContainer(Assignment assignment)

@@ -26,6 +26,9 @@ internal sealed record DeviceSettings
     /// <summary>Folder of MPS daemons by tenant: MPS is used for nobody else.</summary>
     public ImmutableSortedDictionary<string, string> MpsFolders { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>Applies only if a GPU has no memory of its own.</summary>
+    public UnifiedMemory Memory { get; init; } = new(0, null);
+
     /// <summary>Pause between two sweeps.</summary>
     public TimeSpan SweepEvery { get; init; } = TimeSpan.FromSeconds(1);
 

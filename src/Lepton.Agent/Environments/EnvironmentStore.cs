@@ -11,15 +11,15 @@ namespace Lepton.Agent.Environments;
 internal sealed record HeldEnvironment(string Home, bool WasReady);
 
 /// <summary>
-/// The folders that outlive tasks: one for each environment, and a cache for each team. Those that nobody uses are
-/// removed, the least recently used first, when there are too many or the disk fills.
+/// The folders that outlive tasks: one for each environment and unpacked image, and a cache for each team.
+/// Unused ones are removed, the least recently used first, when there are too many or the disk fills.
 /// </summary>
 internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
 {
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<AttemptId, (string Cache, string? Environment)> _users = [];
+    private readonly Dictionary<AttemptId, Held> _users = [];
     private readonly HashSet<string> _madeCaches = new(StringComparer.Ordinal);
     private long? _lookedAt;
     private ImmutableArray<string> _told;
@@ -58,12 +58,13 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
     /// <summary>Makes the attempt's cache and environment folders, and keeps them until it leaves.</summary>
     public (string Cache, HeldEnvironment? Environment) Enter(Assignment assignment, TeamUser? user)
     {
-        var (cache, home) = FoldersOf(assignment.Run);
+        var folders = FoldersOf(assignment.Run);
+        var (cache, home, _) = folders;
         HeldEnvironment? held = null;
         bool isDue;
         lock (_gate)
         {
-            _users[assignment.Attempt] = (cache, home);
+            _users[assignment.Attempt] = folders;
             if (_madeCaches.Add(cache) || !Directory.Exists(cache)) Make(cache, user);
             if (home is not null)
             {
@@ -77,6 +78,27 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
 
         if (isDue) MakeRoom();
         return (cache, held);
+    }
+
+    /// <summary>Makes the folder of the attempt's image, and keeps it until the attempt leaves.</summary>
+    public string EnterImage(Assignment assignment)
+    {
+        var folders = FoldersOf(assignment.Run);
+        lock (_gate)
+        {
+            _users[assignment.Attempt] = folders;
+            Make(folders.Image!, null);
+        }
+
+        if (!IsReady(folders.Image!)) MakeRoom();
+        return folders.Image!;
+    }
+
+    /// <summary>Whether another attempt has the same image.</summary>
+    public bool IsImageShared(Assignment assignment)
+    {
+        var image = FoldersOf(assignment.Run).Image;
+        lock (_gate) return _users.Any(user => user.Key != assignment.Attempt && user.Value.Image == image);
     }
 
     /// <summary>Whether the attempt's environment is built now.</summary>
@@ -111,9 +133,10 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         }
     }
 
-    private (string Cache, string? Environment) FoldersOf(RunSpec run) => (
+    private Held FoldersOf(RunSpec run) => new(
         Path.Combine(CachesIn(stateFolder), Name(run.Tenant.Value)),
-        run.Template.Setup is { } setup ? Path.Combine(EnvironmentsIn(stateFolder), Name(setup.Key)) : null);
+        run.Template.Setup is { } setup ? Path.Combine(EnvironmentsIn(stateFolder), Name(setup.Key)) : null,
+        run.Template.Image is { } image ? Path.Combine(EnvironmentsIn(stateFolder), TaskImages.KeyOf(image)) : null);
 
     /// <summary>A name for a folder that is safe whatever the text holds.</summary>
     public static string Name(string text) =>
@@ -147,7 +170,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
             var environments = Folders(EnvironmentsIn(stateFolder));
             var isLow = IsDiskLow(stateFolder);
             if (!isLow && environments.Length <= EnvironmentsAtMost) return null;
-            var used = _users.Values.SelectMany(user => new[] { user.Cache, user.Environment }).ToHashSet();
+            var used = _users.Values.SelectMany(user => new[] { user.Cache, user.Environment, user.Image }).ToHashSet();
             var oldest = environments.Concat(isLow ? Folders(CachesIn(stateFolder)) : [])
                 .Where(folder => !used.Contains(folder))
                 .MinBy(Directory.GetLastWriteTimeUtc);
@@ -160,4 +183,6 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
     }
 
     private static string[] Folders(string root) => Directory.Exists(root) ? Directory.GetDirectories(root) : [];
+
+    private readonly record struct Held(string Cache, string? Environment, string? Image);
 }

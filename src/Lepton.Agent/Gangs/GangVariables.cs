@@ -86,7 +86,7 @@ internal sealed class GangVariables
     }
 
     /// <summary>Names of PyTorch, JAX, TensorFlow, MPI, NCCL and Gloo. What a spec says of them goes first.</summary>
-    public IEnumerable<(string Name, string Value)> OfLibraries(AttemptFolder folder)
+    public IEnumerable<(string Name, string Value)> OfLibraries(AttemptFolder folder, bool seesAllGpus = false)
     {
         if (Port == 0) yield break;
         // Programs choose their GPU by the local rank, and a member sees none but its own.
@@ -115,7 +115,7 @@ internal sealed class GangVariables
         if (devices <= 1) yield return ($"{OfMpi}LOCAL_SIZE", Text(localSize));
         if (devices <= 1) yield return ($"{OfMpi}LOCAL_RANK", Text(localRank));
         foreach (var variable in OfJaxAndTensorFlow()) yield return variable;
-        if (_assignment.Run.Template.Image is not null && devices > 0 && _localSize > 1)
+        if (_assignment.Run.Template.Image is not null && !seesAllGpus && devices > 0 && _localSize > 1)
         {
             // NCCL fails if it cannot open the GPUs of another rank on the same host.
             yield return ("NCCL_HOSTID", _assignment.Attempt.ToString());

@@ -32,7 +32,7 @@ internal sealed class StopSignal(FirstSignal? first = null)
             _unaskedWorkers.UnionWith(workers);
 
             // 'timeout' and shells with job control give what they start a group of its own.
-            family.RemoveAll(process => process.Session != session);
+            family.RemoveAll(process => process.Session != session || Wrappers.IsFileSystem(process.Pid));
             spared.UnionWith([.. Wrappers.Around(family), .. workers, .. launchers.Select(launcher => launcher.Pid)]);
             if (isLeftBehind)
             {

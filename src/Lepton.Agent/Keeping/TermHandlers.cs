@@ -21,8 +21,9 @@ internal static class TermHandlers
     /// runtimes, such as Java's, catch the signal by themselves and exit in the middle of a write.
     /// </summary>
     public static bool IsScriptWithHandler(int pid) =>
-        HasSignal(pid, "SigCgt:") && (Wrappers.IsShell(pid) || IsPython(pid)) && Family.Below(pid)
-            .Where(child => child.Parent == pid)
+        HasSignal(pid, "SigCgt:") && (Wrappers.IsShell(pid) || IsPython(pid) || Wrappers.IsApptainer(pid))
+        && Family.Below(pid)
+            .Where(child => child.Parent == pid && !Wrappers.IsFileSystem(child.Pid))
             .All(child => Wrappers.IsSleep(child.Pid) || IsScriptWithHandler(child.Pid)
                 || ProcStat.Read(child.Pid) is not { IsLiving: true });
 

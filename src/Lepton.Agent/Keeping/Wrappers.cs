@@ -19,7 +19,14 @@ internal static class Wrappers
     public static bool IsShell(int pid) => IsShell(NameOf(pid))
         || (ProcFile.Arguments(pid) is [var interpreter, ..] && IsShell(Path.GetFileName(interpreter)));
 
-    public static bool IsWrapper(int pid) => s_names.Contains(NameOf(pid));
+    public static bool IsWrapper(int pid) => s_names.Contains(NameOf(pid)) || IsApptainer(pid) || IsFileSystem(pid);
+
+    /// <summary>The parent of a container of Apptainer. It ends in the same way as the container's command.</summary>
+    public static bool IsApptainer(int pid) => NameOf(pid) is "starter" or "starter-suid"
+        && ProcFile.Arguments(pid) is [var title, ..] && title.StartsWith("Apptainer", StringComparison.Ordinal);
+
+    /// <summary>On older kernels this program serves a container's files, so it must outlive all that save.</summary>
+    public static bool IsFileSystem(int pid) => NameOf(pid) == "fuse-overlayfs";
 
     public static bool IsMpiDaemon(int pid) => NameOf(pid) is "prted" or "orted";
 

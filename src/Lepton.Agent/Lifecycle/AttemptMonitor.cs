@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Metrics;
@@ -42,7 +43,8 @@ internal sealed class AttemptMonitor(
 
     public void Begin(ProcessTree tree, DateTimeOffset startedAt)
     {
-        _host = new HostMeter(processes, tree, assignment.Run.Template.Image is not null, startedAt);
+        var isContained = assignment.Run.Template.Image is not null && ApptainerCall.Read(folder) is null;
+        _host = new HostMeter(processes, tree, isContained, startedAt);
         checkpoints.Begin(startedAt);
         metrics.Inherit(checkpoints.Earlier.Metrics);
         metrics.Steps = new ProgressMeter(startedAt, checkpoints.Earlier.Progress);

@@ -284,9 +284,10 @@ internal sealed class AttemptRun(
         try
         {
             Record();
-            await preparation.FetchOnly(_stopped.Token);
+            var hasPulled = await preparation.FetchOnly(_stopped.Token);
             folder.AddToLog([LogMarks.InputsFetched]);
-            var end = EndWith(SetupEnd.CauseOf(assignment.Run), null, "The inputs were fetched.");
+            var what = hasPulled ? "The image and the inputs were fetched." : "The inputs were fetched.";
+            var end = EndWith(SetupEnd.CauseOf(assignment.Run), null, what);
             return end with { LogBytes = await log.Complete(leaving) };
         }
         catch (Exception) when (_stopped.IsCancellationRequested)

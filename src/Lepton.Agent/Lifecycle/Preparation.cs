@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
@@ -25,6 +26,9 @@ internal sealed class Preparation(
     MapStaging maps,
     CheckpointRestore checkpoint)
 {
+    /// <summary>Null: this agent does not run images with Apptainer.</summary>
+    public ApptainerImages? Images { get; init; }
+
     public long? RemoteBytes => inputs.RemoteBytes;
 
     /// <exception cref="PreparationException">It cannot run as asked; the message is for the user.</exception>
@@ -59,21 +63,34 @@ internal sealed class Preparation(
         command.AddRange(await ResumeArgs(volumes, restore, ValueOf).WaitAsync(cancel));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(
-            assignment, node, folder, restore, devices.Variables(assignment), Expand, input, limits);
+            assignment, node, folder, restore, devices.Variables(assignment), Expand, input, limits,
+            seesAllGpus: Images is not null);
         volumes.AddTo(variables, run.Template);
 
         var draft = new WorkloadDraft(command, variables, input, reserved.User);
+        if (TaskMounts.CheckpointOf(run.Template, folder) is { } saves) draft.MappedFolders.Add(saves);
         await hooks.Prepare(draft, cancel);
         return new Workload(assignment, folder, [.. draft.Wrappers, .. draft.Command], asks, variables, secrets, input)
         {
             User = reserved.User,
+            Image = run.Template.Image is { } image ? Expand(image) : null,
+            MappedFolders = draft.MappedFolders,
             SharedFolders = [.. draft.SharedFolders, .. volumes.Paths(areWritable: true)],
             ReadOnlyFolders = [.. volumes.Paths(areWritable: false), .. draft.ReadOnlyFolders],
         };
     }
 
     /// <summary>Does all the work of a set-up attempt whose task has no environment.</summary>
-    public async Task FetchOnly(CancellationToken cancel) => await StageInputs(await hooks.Reserve(cancel), cancel);
+    /// <returns>Whether it has brought the task's image.</returns>
+    public async Task<bool> FetchOnly(CancellationToken cancel)
+    {
+        var (run, reserved) = (assignment.Run, await hooks.Reserve(cancel));
+        await StageInputs(reserved, cancel);
+        if (Images is null || run.Template.Image is not { } image || !run.Template.PullsImage()) return false;
+        var volumes = await TaskVolumes.Open(nodeVolumes, run, reserved.User, cancel);
+        await Images.Get(assignment, Placeholders.Expand(image, volumes.PathOf), cancel);
+        return true;
+    }
 
     /// <summary>Only restored files count, not those that came with the job. A volume counts as it is.</summary>
     private async Task<List<string>> ResumeArgs(TaskVolumes volumes, string? restored, Func<string, string?> valueOf)

@@ -22,7 +22,7 @@ internal static class TaskVariables
     public static SortedDictionary<string, string> Make(
         Assignment assignment, NodeId node, AttemptFolder folder, string? restoreFolder,
         IReadOnlyDictionary<string, string> devices, Func<string, string> expand, string? input,
-        TaskLimits? limits = null)
+        TaskLimits? limits = null, bool seesAllGpus = false)
     {
         var (attempt, run) = (assignment.Attempt, assignment.Run);
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -37,7 +37,7 @@ internal static class TaskVariables
         variables[VariableNames.CheckpointFolder] = variables[VariableNames.OwnCheckpointFolder] = folder.Checkpoint;
         if (restoreFolder is not null) variables[VariableNames.RestoreFolder] = variables[VariableNames.OwnRestoreFolder] = restoreFolder;
         var gang = GangVariables.Of(assignment);
-        foreach (var (name, value) in gang?.OfLibraries(folder) ?? []) variables[name] = value;
+        foreach (var (name, value) in gang?.OfLibraries(folder, seesAllGpus) ?? []) variables[name] = value;
         if (HasOneRun(run.Template))
         {
             (variables[WandbRun], variables["WANDB_RESUME"]) = ($"{run.Task.Job.Key}-{run.Task.Index}", "allow");

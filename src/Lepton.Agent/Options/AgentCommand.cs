@@ -74,7 +74,8 @@ internal static class AgentCommand
             Of("--mps", "TENANT=FOLDER", "Parts of devices of that tenant go through the MPS daemons that run with FOLDER/GPU-UUID as pipe folder. May be given several times."),
             Of(
                 "--containers", "ENGINE",
-                "Run tasks that name an image with docker or podman, as found in the PATH. Default: none are taken. "
+                "Run tasks that name an image with docker, podman or apptainer, as found in the PATH. Default: "
+                + "apptainer within a Slurm job, if it works; else none are taken. "
                 + "With kubernetes, every task runs as a pod."),
             Of("--kubernetes-node", "NAME", "For pods: the name of this node in its cluster."),
             Of("--kubernetes-namespace", "NAME", "For pods: their namespace."),

@@ -54,6 +54,9 @@ internal sealed record AgentOptions
     /// <summary>What runs the images that tasks name; null: none are taken.</summary>
     public EngineKind? Containers { get; init; }
 
+    /// <summary>Whether images run with Apptainer. Null: they do if it works, which is the default under Slurm.</summary>
+    public bool? UsesApptainer { get; init; } = false;
+
     /// <summary>How all tasks run as pods; null: the machine is no node of a cluster.</summary>
     public Pods.PodOptions? Pods { get; init; }
 

@@ -35,6 +35,7 @@ internal static class AgentOptionsParser
         var isElsewhere = membership is not null || reading.Has("join") || !IsHere(reading);
         var node = membership is not null ? Member(membership, reading) : isElsewhere ? default : new NodeId(new RegionId(reading.Name("region")), reading.Name("name"));
         var pods = PodsOf(reading);
+        var namesApptainer = reading.OptionalText("containers", "an engine") == TaskImages.Apptainer;
         var cpus = reading.Optional("cpus", MilliCpu, "a number of cores above 0, as in 2 or 0.5");
         var memory = reading.Optional("memory", SizeText.OfMachine, "a size, as in 512MiB or 4GiB");
         var cluster = ClusterOf(reading, pods, cpus, memory);
@@ -71,13 +72,17 @@ internal static class AgentOptionsParser
                 NvmlLibrary = reading.OptionalText("nvml-library", "a path") ?? Named("LEPTON_NVML_LIBRARY"),
                 CudaLibrary = reading.OptionalText("cuda-library", "a path") ?? Named("LEPTON_CUDA_LIBRARY"),
                 MpsFolders = reading.Pairs("mps"),
+                Memory = new(MachineMemory.Bytes(), memory),
             },
             Repairs = reading.OptionalText("repair", "a file") is { } repairs ? RepairCommands.Read(repairs, reading.Errors) : RepairCommands.None,
             Checks = reading.OptionalText("checks", "a file") is { } checks
                 ? new Health.ChecksFile(checks, reading.Errors).Read()
                 : [],
             RoceAdapters = reading.OptionalText("roce", "names of adapters")?.Split(',') ?? [],
-            Containers = pods is null ? reading.Optional("containers", Engine, "docker, podman or kubernetes") : null,
+            Containers = pods is null && !namesApptainer
+                ? reading.Optional("containers", Engine, "docker, podman, apptainer or kubernetes")
+                : null,
+            UsesApptainer = reading.Has("containers") || Named("SLURM_JOB_ID") is null ? namesApptainer : null,
             Pods = pods,
             Cluster = cluster,
             HealthPort = reading.Optional("health-port", Port, "a port from 1024 to 65535"),

@@ -14,11 +14,18 @@ internal sealed record EngineCall(int Code, string Output, string Error)
 
     /// <summary>Runs one command to its end, or kills it when the time is up.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled, and is killed.</exception>
-    public static async Task<EngineCall> Run(string program, IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancel)
+    public static Task<EngineCall> Run(
+        string program, IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancel) =>
+        Run(program, arguments, ClientVariables.Make(), limit, cancel);
+
+    /// <summary>The same with another environment.</summary>
+    public static async Task<EngineCall> Run(
+        string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, TimeSpan limit,
+        CancellationToken cancel)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
         start.Environment.Clear();
-        foreach (var (name, value) in ClientVariables.Make()) start.Environment[name] = value;
+        foreach (var (name, value) in variables) start.Environment[name] = value;
         Process process;
         try
         {

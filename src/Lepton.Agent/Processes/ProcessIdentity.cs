@@ -22,7 +22,8 @@ internal readonly record struct ProcessIdentity(string BootId, int Pid, long Sta
     }
 
     /// <summary>Does the process live, and is it still the one of this attempt?</summary>
-    public bool Lives(AttemptId attempt) =>
+    /// <param name="isMarked">False: it is Apptainer's process, which clears its own environment.</param>
+    public bool Lives(AttemptId attempt, bool isMarked = true) =>
         BootId == ThisBoot && ProcStat.Read(Pid) is { IsLiving: true } stat && stat.StartTicks == StartTicks
-        && ProcFile.Variable(Pid, Marker) == attempt.ToString();
+        && (!isMarked || ProcFile.Variable(Pid, Marker) == attempt.ToString());
 }

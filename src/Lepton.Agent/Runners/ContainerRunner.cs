@@ -51,7 +51,8 @@ internal sealed class ContainerRunner(
             workload.User,
             workload.SharedFolders,
             workload.ReadOnlyFolders,
-            limits.Of(assignment));
+            limits.Of(assignment),
+            workload.MappedFolders);
         var container = AttemptContainer.Of(folder)!;
         var launch = sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
         return async () => Execution(assignment, folder, await sessions.Start(launch), container, isNew: true);

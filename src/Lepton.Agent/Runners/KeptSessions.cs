@@ -27,7 +27,8 @@ internal sealed class KeptSessions(Keepers keepers, ExitWatch exits, DeadlineFil
     {
         if (keepers.Find(assignment.Attempt) is { } kept) return kept;
         if (ProcessIdentity.Read(folder.Pid) is not { } identity) return null;
-        if (!identity.Lives(assignment.Attempt)) return ProcessHandle.Ended(identity);
+        var isMarked = !Wrappers.IsApptainer(identity.Pid);
+        if (!identity.Lives(assignment.Attempt, isMarked)) return ProcessHandle.Ended(identity);
 
         // Without its keeper nobody would learn the exit code, so the task is asked to end. A shim still records it.
         return SessionRecord.IsKept(folder.Pid)

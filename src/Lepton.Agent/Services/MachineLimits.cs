@@ -44,7 +44,7 @@ internal sealed partial class MachineLimits(AgentOptions options, ILogger log) :
     }
 
     /// <summary>Returns null outside a scope.</summary>
-    public async Task<Confinement?> Confinement(Func<DevicePicture> devices)
+    public async Task<Confinement?> Confinement(Func<DevicePicture> devices, Func<bool> showsIndexes)
     {
         if (_scope is null) return null;
         var shared = new SharedMemory($"/run/{_scope.Name}");
@@ -57,6 +57,7 @@ internal sealed partial class MachineLimits(AgentOptions options, ILogger log) :
             if (noFilter is null) DeviceFilter.Attach(Cgroups!.Of(attempt).Path, rules.For(devices(), granted));
         })
         {
+            ShowsIndexes = showsIndexes,
             HidesOtherGpus = own => noFilter is null && rules.For(devices(), own).Contains(DeviceRules.DenyGpus),
         };
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Pods;
@@ -56,7 +57,11 @@ internal sealed class SessionPlanner(
         var own = new Dictionary<string, string> { [Marker] = _id };
         if (asked.Terminal is not null) own["TERM"] = asked.Term ?? "xterm";
         if (site is { } pods) return InPod(pods, command, own, asked);
-        if (assignment.Run.Template.Image is null) return await OfProcess(command, own, workload, cancel);
+        var image = ApptainerCall.Read(folder);
+        if (assignment.Run.Template.Image is null || image is not null)
+        {
+            return await OfProcess(command, own, workload, image, cancel);
+        }
 
         var container = AttemptContainer.Of(folder) ?? throw new SessionRefusedException("The task has no container.");
         // A task counts as running while its engine still makes the container.
@@ -75,8 +80,10 @@ internal sealed class SessionPlanner(
         return InContainer(container, command, own, asked);
     }
 
+    /// <param name="image">Under Apptainer, a session gets another container with the same image and mounts.</param>
     private async Task<SessionLaunch> OfProcess(
-        IReadOnlyList<string> command, Dictionary<string, string> own, Workload? workload, CancellationToken cancel)
+        IReadOnlyList<string> command, Dictionary<string, string> own, Workload? workload, ApptainerCall? image,
+        CancellationToken cancel)
     {
         var setting = (workload is null ? TaskSetting.Read(folder) : TaskSetting.Of(workload))
             ?? throw new SessionRefusedException(
@@ -86,6 +93,11 @@ internal sealed class SessionPlanner(
         foreach (var (name, value) in (workload?.Secrets ?? await Secrets(cancel)).Concat(own)) all[name] = value;
 
         (IReadOnlyDictionary<string, string> variables, var start) = (all, setting.WorkFolder);
+        if (image is not null)
+        {
+            (command, variables, start) = (image.Wrap(command), ApptainerEngine.EnvironmentOf(image.Program, all), "/");
+        }
+
         command = ["/bin/sh", "-c", Parent, "lepton", .. command];
         if (setting.User is { } user)
         {

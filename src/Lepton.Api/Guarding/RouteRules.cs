@@ -147,6 +147,7 @@ internal static class RouteRules
         GET     machines/authority                                  anyone
         GET     machines/removed                                    machine
         GET     machines/release/{ticket}/{file}                    anyone
+        POST    machines/release/{ticket}/failure                   anyone
         POST    machines/join                                       anyone
         POST    machines/renew                                      machine
         POST    machines/loan                                       machine

@@ -11,7 +11,7 @@ internal static class ConvertCommand
     {
         var file = new Argument<string>("FILE")
         {
-            Description = "An sbatch script, a SkyPilot task, a Kubernetes Job, a PyTorchJob or a TFJob; - for stdin.",
+            Description = "An sbatch script, a SkyPilot task, or a job of Kubernetes or Kubeflow; - for stdin.",
         };
         var command = new Command("convert", "Turn a file of Slurm, SkyPilot or Kubernetes into a job spec.") { file };
         runner.Bind(command, async (parsed, context) =>

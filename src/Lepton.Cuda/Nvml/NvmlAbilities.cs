@@ -26,5 +26,6 @@ internal sealed record NvmlAbilities
     public bool Attributes { get; init; } = NvmlLibrary.Has("nvmlDeviceGetAttributes_v2");
     public bool CommonAncestor { get; init; } = NvmlLibrary.Has("nvmlDeviceGetTopologyCommonAncestor");
     public bool PeerStatus { get; init; } = NvmlLibrary.Has("nvmlDeviceGetP2PStatus");
+    public bool Fabric { get; init; } = NvmlLibrary.Has("nvmlDeviceGetGpuFabricInfoV");
     public bool NvLink { get; init; } = NvmlLibrary.Has("nvmlDeviceGetNvLinkState");
 }

@@ -122,6 +122,9 @@ internal static unsafe partial class NvmlCalls
     [LibraryImport(NvmlLibrary.Name, EntryPoint = "nvmlDeviceGetNvLinkState")]
     public static partial NvmlReturn NvLink(nint device, uint link, uint* active);
 
+    [LibraryImport(NvmlLibrary.Name, EntryPoint = "nvmlDeviceGetGpuFabricInfoV")]
+    public static partial NvmlReturn Fabric(nint device, FabricV2* fabric);
+
     [LibraryImport(NvmlLibrary.Name, EntryPoint = "nvmlDeviceGetSupportedEventTypes")]
     public static partial NvmlReturn SupportedEvents(nint device, ulong* types);
 

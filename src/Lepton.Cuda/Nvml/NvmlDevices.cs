@@ -20,7 +20,21 @@ internal static unsafe class NvmlDevices
         var capability = NvmlCalls.ComputeCapability(handle, &major, &minor) == NvmlReturn.Success ? new Version(major, minor) : null;
         return new NvmlDevice(handle, new DeviceFingerprint(
             uuid, Name(handle), index, busId, NumaNode(busId), capability, total, reserved, mig, Placeable: !mig,
-            null, null, null, NvLinks(handle, abilities), Emulated: false));
+            null, null, null, NvLinks(handle, abilities), Emulated: false)
+        {
+            NvLinkDomain = NvLinkDomain(handle, abilities),
+        });
+    }
+
+    /// <summary>A machine whose NVLink ends at its own GPUs reports a cluster of zeros.</summary>
+    private static string? NvLinkDomain(nint handle, NvmlAbilities abilities)
+    {
+        var fabric = new FabricV2 { Version = FabricV2.Word };
+        if (!abilities.Fabric || NvmlCalls.Fabric(handle, &fabric) != NvmlReturn.Success) return null;
+        var cluster = new Guid(new ReadOnlySpan<byte>(fabric.ClusterUuid, 16), bigEndian: true);
+        return fabric is { State: FabricV2.Completed, Status: NvmlReturn.Success } && cluster != Guid.Empty
+            ? FormattableString.Invariant($"{cluster}.{fabric.Clique}")
+            : null;
     }
 
     /// <summary>Slots are counted, not instances: holes between them are skipped.</summary>

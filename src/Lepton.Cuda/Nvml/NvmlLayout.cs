@@ -10,6 +10,7 @@ internal static unsafe class NvmlLayout
         ("nvmlUtilization_t", sizeof(Utilization), 8),
         ("nvmlTemperature_v1_t", sizeof(TemperatureV1), 12),
         ("nvmlPciInfo_t", sizeof(PciPlace), 68),
+        ("nvmlGpuFabricInfo_v2_t", sizeof(FabricV2), 36),
         ("nvmlEventData_t", sizeof(EventRecord), 32),
         ("nvmlFieldValue_t", sizeof(FieldValue), 40),
         ("nvmlDeviceAttributes_t", sizeof(InstanceAttributes), 40),

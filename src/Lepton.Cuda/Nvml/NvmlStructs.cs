@@ -52,6 +52,20 @@ internal unsafe struct PciPlace
 }
 
 [StructLayout(LayoutKind.Sequential)]
+internal unsafe struct FabricV2
+{
+    public const uint Word = 36 | (2 << 24);
+    public const byte Completed = 3;
+
+    public uint Version;
+    public fixed byte ClusterUuid[16];
+    public NvmlReturn Status;
+    public uint Clique;
+    public byte State;
+    public uint HealthMask;
+}
+
+[StructLayout(LayoutKind.Sequential)]
 internal struct EventRecord
 {
     public nint Device;

@@ -11,8 +11,12 @@ namespace Lepton.Hosting.Pools;
 
 /// <summary>Does the calls of the pools' machine with the providers of the region's file.</summary>
 internal sealed class PoolHost(
-    RegionConfiguration file, RegionIdentity identity, Registrar registrar, TimeProvider time, ILogger<PoolHost> log)
-    : IPoolHost, IDisposable
+    RegionConfiguration file,
+    RegionIdentity identity,
+    Registrar registrar,
+    IRegionRelease release,
+    TimeProvider time,
+    ILogger<PoolHost> log) : IPoolHost, IDisposable
 {
     private const int FleetChars = 16;
 
@@ -72,7 +76,7 @@ internal sealed class PoolHost(
         {
             LaunchMachine launch => await Launch(launch, pool, entry, scope, cancel),
             TerminateMachine terminate => await provider.Terminate(scope, terminate.Name, cancel),
-            ListMachines => await provider.List(scope, cancel),
+            ListMachines => WithFailures(await provider.List(scope, cancel)),
             _ => throw new InvalidOperationException($"No provider knows the call {call.GetType().Name}."),
         });
     }
@@ -89,6 +93,7 @@ internal sealed class PoolHost(
 
         // An operator may raise maxPending while the job waits, so its invitation lasts for the longest one.
         var life = pool.JoinWithin + (type.Allocation is null ? TimeSpan.Zero : MachineTypeEntry.LongestPending);
+        var hashes = entry.Slurm is null ? await release.Hashes() : new Dictionary<string, string>();
         var order = new MachineOrder(scope, name, offer, type.Node, AgentOf(name))
         {
             Allocation = type.Allocation,
@@ -96,8 +101,29 @@ internal sealed class PoolHost(
         };
         return await _providers[offer.Pool].Launch(order, cancel);
 
-        AgentStart AgentOf(string machine) => AgentStart.For(
-            machine, offer, type, $"{_invitations.For(machine, life)}", entry.Agent.ToImage(), entry.NoticeOfAgents);
+        AgentStart AgentOf(string machine)
+        {
+            var invitation = _invitations.For(machine, life);
+            var folder = JoinRoutes.ReleaseFolder(invitation.Address, invitation.Ticket);
+            var archives = entry.Agent.Download
+                .Select(given => new AgentArchive(given.Platform, given.Url, given.Sha256, IsFromRegion: false))
+                .Concat(hashes.Select(own => new AgentArchive(own.Key, folder + own.Key, own.Value, true)))
+                .DistinctBy(archive => archive.Platform);
+            var image = entry.Agent.ToImage() with { Download = new([.. archives], folder + JoinRoutes.Failure) };
+            return AgentStart.For(machine, offer, type, $"{invitation}", image, entry.NoticeOfAgents);
+        }
+    }
+
+    /// <summary>A machine that could not get its agent counts as ended, so its pool terminates it at once.</summary>
+    private Reply WithFailures(Reply reply)
+    {
+        if (reply is not MachineList list || registrar.Failures() is not { Count: > 0 } failed) return reply;
+        var ended = failed.Select(
+            one => new EndedMachine(one.Key, new(ProviderOutcome.Refused, ProviderText.Line(one.Value))));
+        return new MachineList(list.Machines.RemoveAll(machine => failed.ContainsKey(machine.Name)))
+        {
+            Ended = [.. ended, .. list.Ended.OrEmpty()],
+        };
     }
 
     private Task<Reply> Revoke(string name)

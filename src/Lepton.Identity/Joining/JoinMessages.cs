@@ -14,6 +14,12 @@ public static class JoinRoutes
     /// <summary>GET <c>TICKET/FILE</c> below it, without a certificate: the installer and its archives.</summary>
     internal const string Release = "machines/release";
 
+    /// <summary>POST to <c>TICKET/failure</c> below <see cref="Release"/>: why the machine could not install.</summary>
+    internal const string Failure = "failure";
+
+    internal static string ReleaseFolder(Uri region, string ticket) =>
+        $"https://{region.Authority}/{Release}/{ticket}/";
+
     /// <summary>GET: <see cref="SignedRemovals"/> behind the number <c>after</c>, or 204.</summary>
     public const string Removed = "machines/removed";
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Lepton.Identity;
 
@@ -12,6 +13,10 @@ public sealed record Invited(string SecretHash, MachineRole Role, string? Name, 
     public string? UsedBy { get; init; }
 
     public string? UsedKey { get; init; }
+
+    /// <summary>Why the invited machine could not install Lepton, in its own words; null: it has not said so.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Failure { get; init; }
 
     /// <summary>
     /// That of a bridge is kept as one for a node whose name no node can have. A silo of an earlier release could not

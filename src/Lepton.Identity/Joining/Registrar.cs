@@ -156,10 +156,26 @@ public sealed class Registrar
     {
         if (ticket.Length != Invitation.TicketLength) return false;
         Refresh();
-        return _register.State.Invitations.Any(invited =>
-            invited.SecretHash.StartsWith(ticket, StringComparison.Ordinal)
-            && invited.Meant().Role == MachineRole.Node && invited.Until > _time.GetUtcNow());
+        return _register.State.Invitations.Any(invited => IsOpen(invited, ticket));
     }
+
+    /// <summary>Notes the first failure that the holder of a ticket reports. The invitation stays valid.</summary>
+    internal void NoteFailure(string ticket, string why) => _register.Change(state =>
+        state.Invitations.FirstOrDefault(invited => IsOpen(invited, ticket)) is { Failure: null, UsedBy: null } open
+            ? state with { Invitations = state.Invitations.Replace(open, open with { Failure = why }) }
+            : state);
+
+    /// <summary>Why invited nodes that have not joined could not install Lepton, by their names.</summary>
+    internal Dictionary<string, string> Failures()
+    {
+        Refresh();
+        return _register.State.Invitations.Where(one => one is { Failure: not null, Name: { } name } && !Has(name))
+            .DistinctBy(one => one.Name).ToDictionary(one => one.Name!, one => one.Failure!);
+    }
+
+    private bool IsOpen(Invited invited, string ticket) =>
+        invited.SecretHash.StartsWith(ticket, StringComparison.Ordinal)
+        && invited.Meant().Role == MachineRole.Node && invited.Until > _time.GetUtcNow();
 
     /// <summary>Whether a node has joined.</summary>
     public bool Has(string node)

@@ -94,9 +94,10 @@ internal static class NodeReader
             .SetItem("cluster", cluster);
         if (Text("topology.kubernetes.io/zone") is { } zone) labels = labels.SetItem("zone", zone);
 
-        // The hosts of one TPU slice are one node pool, and a gang is kept together by racks.
+        // The hosts of one TPU slice are one node pool. A gang is kept in one rack, so also in an NVLink domain.
         var slice = Text("cloud.google.com/gke-tpu-topology") is null ? null : Text("cloud.google.com/gke-nodepool");
-        return slice is null ? labels : labels.SetItem("rack", slice);
+        var rack = slice ?? Text("rack") ?? Text("nvidia.com/gpu.clique");
+        return rack is null ? labels : labels.SetItem("rack", rack);
 
         string? Text(string label) => all.TryGetValue(label, out var text) && text is { Length: > 0 } ? text : null;
     }

@@ -6,6 +6,7 @@ namespace Lepton.Model;
 internal static class Ability
 {
     public const string After = "after";
+    public const string Apptainer = "image:apptainer";
     public const string BatchScript = "interpreter:sbatch";
     public const string Buddy = "durability:buddy";
     public const string Budget = "budget";

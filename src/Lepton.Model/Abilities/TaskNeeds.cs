@@ -10,6 +10,7 @@ internal static class TaskNeeds
 {
     private static readonly ImmutableArray<Need> Needs =
     [
+        new(Ability.Apptainer, task => TaskImages.IsFile(task.Image)),
         new(Ability.BatchScript, BatchScripts.IsOne),
         new(Ability.Buddy, task => task.HasBuddy, OfAgent: false),
         new(Ability.CheckpointFolder, task => task.CheckpointFolder is not null),

@@ -132,13 +132,14 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>The keys of the environments and inputs that set-up attempts are bringing to it.</summary>
     public ImmutableArray<string> Building { get; set; } = [];
 
-    /// <summary>Whether it has the environment or the input of this key.</summary>
-    public bool Has(string key) =>
-        Spec is not null && (Spec.Environments.AsSpan().Contains(key) || Spec.CachedInputs.AsSpan().Contains(key));
+    /// <summary>Whether it has the environment, input or image of this key. Only Apptainer lists its images.</summary>
+    public bool Has(string key) => Spec is not null
+        && (Spec.Environments.AsSpan().Contains(key) || Spec.CachedInputs.AsSpan().Contains(key)
+            || (TaskImages.IsKey(key) && !Spec.Abilities.AsSpan().Contains(Ability.Apptainer)));
 
     /// <summary>Whether a set-up attempt is bringing something that it lacks for such a task.</summary>
     public bool IsBeingSetUpFor(TaskShape shape) =>
-        !Building.IsEmpty && shape.Needs.Any(key => Building.Contains(key) && !Has(key));
+        !Building.IsEmpty && shape.NodeNeeds.Any(key => Building.Contains(key) && !Has(key));
 
     /// <summary>Tasks on their way to it.</summary>
     public Dictionary<TaskId, (int After, Capacity Demand)>.KeyCollection Offered => _offered.Keys;

@@ -38,7 +38,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Demand, Ways, AskedWays) = (other.Demand, other.Ways, other.AskedWays);
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
-        (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
+        (Team, IsFirm, Environment, Image) = (other.Team, other.IsFirm, other.Environment, other.Image);
         (Pinned, CacheBytes) = (other.Pinned, other.CacheBytes);
         Routes = other.Routes;
         Risk = other.Risk;
@@ -60,6 +60,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     {
         (Demand, Environment, RoleTemplates) = (role.Demand, role.Setup?.Key, null);
         Ways = AskedWays = DeviceWay.Of(Demand);
+        Image = ImageKeyOf(role);
         Rules = Team == TenantId.Default ? NodeRules.Of(role) : NodeRules.Of(role).OfTeam(Team);
     }
 
@@ -107,6 +108,13 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         .. Environment is null ? [] : new[] { Environment },
         .. NeedsDevices ? Inputs.Select(input => input.Key) : [],
     ];
+
+    /// <summary>The key of its image; null: it has none, or holds no devices while it pulls that.</summary>
+    public string? Image { get; private init; }
+
+    /// <summary><see cref="Needs"/>, and its image. Only some nodes pull ahead, so regions do not count that.</summary>
+    public ImmutableArray<string> NodeNeeds =>
+        !field.IsDefault ? field : field = Image is null ? Needs : Needs.Add(Image);
 
     /// <summary>The space that its large inputs take in a node's cache.</summary>
     public long CacheBytes { get; private init; }
@@ -250,7 +258,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .Over(template.Routes).Mixing(template).Timed(template).WithRoles(template)
+            .Over(template.Routes).Mixing(template).Timed(template).WithRoles(template).WithImage(template)
             .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
     }
 
@@ -259,7 +267,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
-        .Mixing(template).Timed(template).WithRoles(template)
+        .Mixing(template).Timed(template).WithRoles(template).WithImage(template)
         .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
@@ -281,13 +289,19 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     {
         if (!template.HasRoles()) return this;
         TaskTemplate[] roles = [.. template.OfRoles()];
-        var keys = roles.Select(role => (role.Role()!.Name, role.RoleRanks().Count, role.Setup?.Key,
+        var keys = roles.Select(role => (role.Role()!.Name, role.RoleRanks().Count, role.Setup?.Key + ImageKeyOf(role),
             new TaskShape(role.Demand, [], [], NodeRules.Of(role), null, DataShares.None)._key));
         return new(this, string.Join(' ', keys)) { RoleTemplates = roles };
     }
 
     private TaskShape Timed(TaskTemplate template) =>
         Filters.EndsInTime.Needed(template) is { } time ? new(this, $"for {time}") { TimeNeeded = time } : this;
+
+    private static string? ImageKeyOf(TaskTemplate template) =>
+        template is { Image: { } image, Demand.NeedsDevices: true } ? TaskImages.KeyOf(image) : null;
+
+    private TaskShape WithImage(TaskTemplate template) =>
+        ImageKeyOf(template) is { } key ? new(this, key) { Image = key } : this;
 
     private TaskShape In(TaskSetup? setup) =>
         setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };

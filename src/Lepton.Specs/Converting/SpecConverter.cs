@@ -13,7 +13,8 @@ public static partial class SpecConverter
 
     private const int MostDocuments = 100;
 
-    private const string Known = "It reads sbatch scripts, SkyPilot tasks, Kubernetes Jobs, PyTorchJobs and TFJobs.";
+    private const string Known =
+        "It reads sbatch scripts, SkyPilot tasks, Kubernetes Jobs, TrainJobs, PyTorchJobs and TFJobs.";
 
     /// <param name="content">UTF-8, or UTF-16 with its mark, of at most <see cref="SpecLimits.TextBytes"/>.</param>
     /// <param name="name">The name of the job if the file gives none.</param>

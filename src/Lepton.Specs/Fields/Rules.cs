@@ -11,7 +11,10 @@ internal static partial class Rules
     private const string AxisPattern = "^[A-Za-z_][A-Za-z0-9_.-]{0,62}$";
     private const string LabelPattern = "^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$";
     private const string MigPattern = @"^[1-9][0-9]?g\.[1-9][0-9]{0,3}gb(\+[a-z.]{1,8})?$";
-    private const string ImagePattern = @"^[A-Za-z0-9][A-Za-z0-9._:/@-]{0,254}$";
+    private const string ImageForms =
+        @"([A-Za-z0-9][A-Za-z0-9._:/@-]{0,254}|(\$\{volumes\.[a-z0-9-]{1,63}\})?/[A-Za-z0-9._:/@+=~-]{1,250}\.sif)";
+
+    private const string ImagePattern = $"^{ImageForms}$";
     private const string CapabilityPattern = @"^>=[1-9][0-9]?(\.[0-9])?$";
     private const string RegionPatternPattern = @"^[a-z0-9*-]{1,63}$";
 
@@ -56,7 +59,9 @@ internal static partial class Rules
 
     public static readonly TextShape Image = Matching(
         "a container image", ImageRegex, ImagePattern, "is not a container image like ghcr.io/team/trainer:1.2.",
-        _ => "Remove spaces and placeholders.");
+        text => text.EndsWith(".sif", StringComparison.Ordinal)
+            ? "Write the absolute path of the file without spaces, or begin it with ${volumes.NAME}."
+            : "Remove spaces and placeholders.");
 
     public static readonly TextShape Capability = Matching(
         "a compute capability", CapabilityRegex, CapabilityPattern, "is not a compute capability like >=9.0.");
@@ -217,7 +222,7 @@ internal static partial class Rules
     [GeneratedRegex(@"\A[1-9][0-9]?g\.[1-9][0-9]{0,3}gb(\+[a-z.]{1,8})?\z")]
     private static partial Regex MigRegex();
 
-    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._:/@-]{0,254}\z")]
+    [GeneratedRegex($@"\A{ImageForms}\z")]
     private static partial Regex ImageRegex();
 
     [GeneratedRegex(@"\A>=[1-9][0-9]?(\.[0-9])?\z")]

@@ -23,7 +23,8 @@ internal static class RunFields
             "What reads the script, when it is not /bin/sh: python3, or [Rscript, --vanilla].",
             Places.Work | Places.Service)
         .Field("image", Rules.Image, d => d.Image, (d, v) => d with { Image = v },
-            "Container image to run in. Without a command, its entry point runs. Needs nodes that run containers.")
+            "Container image to run in, or the path of a .sif file. Without a command, its entry point runs. "
+            + "Needs nodes that run containers.")
         .Field("workdir", Rules.Workdir, d => d.Workdir, (d, v) => d with { Workdir = v },
             "Absolute working folder; absent: a folder of the task's own. Placeholders are filled in.")
         .Field("env", new MapShape<string>(Rules.EnvName, Rules.EnvValue, SpecLimits.EnvEntries, "variables", sorted: true) { FromList = Variables },

@@ -9,6 +9,12 @@ internal static class NodeRulesOf
     public static ImmutableArray<NodeRule> Constraints(PlacementDocument? placement) =>
         [.. (placement?.Constraints ?? []).Where(c => !DeviceDemand.AsksDriver(c)).Select(c => new NodeRule(c.Attribute, OperatorOf(c.Operator), Values(c)))];
 
+    /// <summary>Apptainer shows a task all devices of its node, so it does not give that isolation.</summary>
+    public static NodeRule[] OfIsolation(ResourcesDocument? resources) =>
+        resources?.Isolation?.Contains(IsolationAsk.Container) == true
+            ? [new(TaskImages.EngineLabel, NodeRuleOperator.NotEqual, [TaskImages.Apptainer])]
+            : [];
+
     /// <summary>A list is written with commas in between.</summary>
     public static ImmutableArray<string> Values(ConstraintDocument constraint) => constraint.Operator is ConstraintOperator.In or ConstraintOperator.NotIn
         ? [.. constraint.Value.Split(',', StringSplitOptions.TrimEntries)]

@@ -63,6 +63,7 @@ internal sealed class PlaceholderCheck(
             if (value.Contains("${", StringComparison.Ordinal)) Check(value, task, () => OwnOrInherited(path, "env", name));
         }
 
+        if (run.Image is not null) Check(run.Image, task, () => OwnOrInherited(path, "image"));
         if (run.Workdir is not null) Check(run.Workdir, task, () => OwnOrInherited(path, "workdir"));
     }
 

@@ -75,7 +75,7 @@ internal static class Templates
             EarlyStopping = task.Sweep?.EarlyStopping is { } rule ? EarlyStoppingOf(rule) : null,
             RegionsOrdered = work.Placement?.Ordered ?? false,
             NodeSelector = MapOf(work.Placement?.NodeSelector),
-            Constraints = NodeRulesOf.Constraints(work.Placement),
+            Constraints = [.. NodeRulesOf.Constraints(work.Placement), .. NodeRulesOf.OfIsolation(work.Resources)],
             Data = DataOf(work.Placement?.DataLocality),
             Inputs = task.Named,
             SplitsObjects = task.SplitsObjects,

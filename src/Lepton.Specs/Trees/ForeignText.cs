@@ -75,7 +75,7 @@ internal static partial class ForeignText
         if (root.Find("metadata") is null && root.Find("spec") is null && root.Find("items") is null) return false;
         errors.Add(
             SpecPath.Root.Field("apiVersion"), version.Mark, $"This is a manifest of Kubernetes (apiVersion {Words.Shown(version.Text)}), not a job spec.",
-            root.Find("kind")?.Value.Text is "Job" or "PyTorchJob" or "TFJob"
+            root.Find("kind")?.Value.Text is "Job" or "TrainJob" or "PyTorchJob" or "TFJob"
                 ? Convert
                 : "Use `apiVersion: lepton.dev/v1`, with name, run and resources at the top level.");
         return true;

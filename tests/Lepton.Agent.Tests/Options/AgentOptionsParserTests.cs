@@ -55,7 +55,7 @@ public sealed class AgentOptionsParserTests
         "--taint", "gpu=h100:NoExecute",
         "has the effect 'NoExecute', not one of NoSchedule, PreferNoSchedule. "
         + "Use gpu=h100:NoSchedule, and drain the node (lepton node drain).")]
-    [InlineData("--containers", "lxc", "--containers 'lxc' is wrong; it takes docker, podman or kubernetes.")]
+    [InlineData("--containers", "lxc", "--containers 'lxc' is wrong; it takes docker, podman, apptainer or kubernetes.")]
     public void Refuses_by_name_what_cannot_be(string option, string value, string error) =>
         Assert.Contains(AgentOptionsParser.Parse([.. s_required, option, value]).Errors, e => e.Contains(error, StringComparison.Ordinal));
 

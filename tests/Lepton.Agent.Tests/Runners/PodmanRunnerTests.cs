@@ -24,6 +24,9 @@ public sealed class PodmanRunnerTests : RunnerContract
 
     internal static Task<(string Program, bool HasInit)> Podman => s_podman.Value;
 
+    [Fact]
+    public Task Keeps_what_is_saved_at_the_path_of_another_machine() => KeepsWhatIsSavedAtThePathOfAnotherMachine();
+
     private protected override async Task<Bench> NewBench()
     {
         var (program, hasInit) = await s_podman.Value;

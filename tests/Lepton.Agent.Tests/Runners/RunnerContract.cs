@@ -203,8 +203,8 @@ public abstract class RunnerContract : IAsyncLifetime
 
         // The guard of the next keeper may freeze the command once more, so it is resumed until it ends.
         await Within.So(() => found.Resume().Wait(s_long) && found.Exited.IsCompleted, "the command goes on");
-        await Ended(found);
-        Assert.True(File.Exists(InWork("seen")));
+        var end = await Ended(found);
+        Assert.True(File.Exists(InWork("seen")), $"{end}\n{await File.ReadAllTextAsync(Folder.Log)}");
     }
 
     [Theory]
@@ -221,6 +221,22 @@ public abstract class RunnerContract : IAsyncLifetime
         await Within.So(() => Marked().Count == 0, "the command is gone");
         Assert.True(Bench.Clock.GetUtcNow() >= Bench.Deadline.Until + (time / 2));
         Assert.Equal(AttemptEndCause.LeaseExpired, (await Ended(await FoundByNextAgent())).Cause);
+    }
+
+    /// <summary>What every runner with mounts must do. A process gets a link instead, if it can.</summary>
+    private protected async Task KeepsWhatIsSavedAtThePathOfAnotherMachine()
+    {
+        static TaskTemplate InOwnFolder(TaskTemplate template) => template with { CheckpointFolder = "runs" };
+        string? saved;
+        await using (var other = new Bench(change: parts => parts with { Data = Bench.Data }))
+        {
+            var first = other.Assignment(["/bin/sh", "-c", "mkdir -p runs; realpath runs >runs/last"], InOwnFolder);
+            saved = (await other.Run(first)).CheckpointRef;
+        }
+
+        await Ended(await Start("read old <runs/last; echo 7 >$old/best; echo up >up", InOwnFolder, saved));
+
+        Assert.Equal("7\n", await File.ReadAllTextAsync(InWork("runs/best")));
     }
 
     private protected abstract Task<Bench> NewBench();
@@ -242,11 +258,13 @@ public abstract class RunnerContract : IAsyncLifetime
     ];
 
     /// <summary>Starts a script, and waits until it has written <c>up</c>.</summary>
-    private protected async Task<IExecution> Start(string script, Func<TaskTemplate, TaskTemplate>? change = null)
+    private protected async Task<IExecution> Start(
+        string script, Func<TaskTemplate, TaskTemplate>? change = null, string? restoreFrom = null)
     {
         change ??= template => template;
         _assignment = Bench.Assignment(
-            ["/bin/sh", "-c", script], template => change(OfRunner(template) with { Grace = TimeSpan.Zero }));
+            ["/bin/sh", "-c", script], template => change(OfRunner(template) with { Grace = TimeSpan.Zero }),
+            run => run with { RestoreFrom = restoreFrom });
         Folder.Create(_assignment);
         var cancel = TestContext.Current.CancellationToken;
         var runner = Bench.Parts.NewRunners().For(_assignment);

@@ -54,14 +54,17 @@ public sealed class PipeTests(SharedFleet shared)
             """);
 
         var job = await desk.Run("Task", """
+            outputs: [result]
             run:
               secrets: {ACCOUNT: answers-account, TOKEN: answers-token}
               script: |
+                : >"$LEPTON_OUTPUT_DIR/result"
                 echo ${#ACCOUNT} ${#TOKEN}; echo "token=$TOKEN" >>"$LEPTON_METRICS_FILE"; : >"$LEPTON_OUTPUT_DIR/$TOKEN"
             """);
         var said = await desk.Says("logs", job) + await desk.Says("status", job);
 
         Assert.StartsWith("21 13\n", said, StringComparison.Ordinal);
+        Assert.Contains("does not name it: ***", said, StringComparison.Ordinal);
         Assert.DoesNotContain("made-up", said, StringComparison.Ordinal);
     }
 

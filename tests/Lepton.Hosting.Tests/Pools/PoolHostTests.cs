@@ -35,9 +35,11 @@ public sealed class PoolHostTests : IAsyncLifetime
                 joinWithin: 10m
                 provider:
                   command: sh
-                  arguments: [-c, 'cat >request.json; echo {\"outcome\": \"ok\"}']
+                  arguments: [-c, 'cat >request.json; cat answer.json']
                 types: [{name: big, cpus: 4, memory: 1GiB, spotUsdPerHour: 1, zones: [a]}]
             """);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "answer.json"), """{"outcome": "ok", "machines": [{"name": "gpu-1"}]}""");
         _file = RegionConfigurationFile.Read(path);
         _identity = await RegionIdentity.Open(_file.ToIdentity()!, _time, _ => { }, CancellationToken.None);
         _registrar = new(_identity, _time);
@@ -129,7 +131,29 @@ public sealed class PoolHostTests : IAsyncLifetime
         Assert.Empty(Register.Invitations);
     }
 
-    private PoolHost Host() => new(_file, _identity, _registrar, _time, NullLogger<PoolHost>.Instance);
+    [Fact]
+    public async Task A_machine_that_reports_a_failed_download_is_listed_as_ended_also_after_a_restart()
+    {
+        using PoolHost before = Host(), after = Host();
+        var invitation = await Launch(before);
+        Assert.Contains($"/{invitation.Ticket}/x' hash=a ", $"{Request()["userData"]}", StringComparison.Ordinal);
+
+        _registrar.NoteFailure(invitation.Ticket, "No route.");
+        _registrar.NoteFailure(invitation.Ticket, "A second report.");
+
+        var listed = Assert.IsType<MachineList>(await after.Ask(new ListMachines("gpu", _time.GetUtcNow()), Pool));
+        Assert.Empty(listed.Machines);
+        Assert.Equal([new(s_launch.Name, new(ProviderOutcome.Refused, "No route."))], listed.Ended);
+    }
+
+    private PoolHost Host() =>
+        new(_file, _identity, _registrar, new Release(), _time, NullLogger<PoolHost>.Instance);
+
+    private sealed class Release : IRegionRelease
+    {
+        public Task<IReadOnlyDictionary<string, string>> Hashes() =>
+            Task.FromResult<IReadOnlyDictionary<string, string>>(new SortedList<string, string> { ["x"] = "a" });
+    }
 
     private JsonNode Request() => JsonNode.Parse(File.ReadAllText(Path.Combine(_folder, "request.json")))!;
 

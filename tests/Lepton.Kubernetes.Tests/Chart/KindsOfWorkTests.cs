@@ -32,6 +32,18 @@ public sealed class KindsOfWorkTests(FirstRelease first)
     }
 
     [Fact]
+    public async Task Gangs_with_MPI_and_with_roles_run_in_pods()
+    {
+        var release = await first.OrSkip();
+        var (admin, folder) = (await release.Admin(), release.Lab.NewFolder());
+        await MpiImage.Import(await MpiImage.Files(folder));
+        (await CommandResult.Of(["podman", "save", "-o", $"{folder}/image.tar", MpiImage.Name])).OrThrow();
+        await release.Lab.Import($"{folder}/image.tar");
+
+        await MpiImage.RunGangs(MpiImage.Name, folder, words => admin.Run(words));
+    }
+
+    [Fact]
     public async Task The_worker_of_a_map_answers_from_a_pod()
     {
         var admin = await (await first.OrSkip()).Admin();

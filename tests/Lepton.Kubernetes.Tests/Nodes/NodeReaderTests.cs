@@ -84,6 +84,8 @@ public sealed class NodeReaderTests
         Assert.Equal(
             ("eu-1a", "lab", "slice-1", ""), (labels["zone"], labels["cluster"], labels["rack"], labels["pool"]));
         Assert.Equal(66, labels.Count);
+        Assert.Equal("ab.7", Read(Node(labels: "nvidia.com/gpu.clique=ab.7")).Labels["rack"]);
+        Assert.Equal("r1", Read(Node(labels: "nvidia.com/gpu.clique=ab.7 rack=r1")).Labels["rack"]);
         Assert.Equal(
             ["cluster"], Read(Node(labels: "nvidia.com/gfd.timestamp=1 feature.node.kubernetes.io/a=b")).Labels.Keys);
     }

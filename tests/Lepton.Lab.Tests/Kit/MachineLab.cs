@@ -25,6 +25,14 @@ public sealed class MachineLab : IAsyncDisposable
         _machines = new[] { 12, 13 }.ToDictionary(v => v, v => new Lazy<Task<Machine>>(() => Machine.Create(this, v)));
     }
 
+    /// <summary>Further lines of the region file.</summary>
+    public string Settings { get; init; } = "";
+
+    /// <summary>The folder of the region file, and the working folder of what runs beside the region.</summary>
+    public string Folder => _folder;
+
+    public Task Region() => _region.Value;
+
     public async Task<Machine> Debian(int version)
     {
         await _region.Value;
@@ -51,7 +59,7 @@ public sealed class MachineLab : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private Task<Outcome> Beside(params string[] command) =>
+    public Task<Outcome> Beside(params string[] command) =>
         Script("in", ["env", "-i", "PATH=/usr/bin:/bin", $"HOME={_folder}", $"LEPTON_TOKEN={_key}", .. command]);
 
     private async Task StartRegion()
@@ -74,6 +82,7 @@ public sealed class MachineLab : IAsyncDisposable
             # An agent restarts within the lease, and a slow machine is not given up.
             times: {nodeLease: 90s, leaseMargin: 5m}
             fleet: [{region: lab, https: "https://{{RegionAddress}}:8443/"}]
+            {{Settings}}
             """);
         await Beside("sh", "-c", "release/lepton region start lab.yaml >region.log 2>&1 &");
         await Shell.Until(

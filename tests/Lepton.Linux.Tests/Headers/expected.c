@@ -364,6 +364,7 @@ HOLDS(Spawn_SignalSetBytes, sigset_t)
 OWN(Spawn_Handed)
 
 SAME(StandardStreams_Readable, POLLIN)
+SAME(StandardStreams_Writable, POLLOUT)
 SAME(StandardStreams_Broken, POLLERR)
 SAME(StandardStreams_HungUp, POLLHUP)
 SAME(StandardStreams_PollEntry, sizeof(struct pollfd))

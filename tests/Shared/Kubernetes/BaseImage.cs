@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Runtime.InteropServices;
 
 namespace Lepton.Tests.Shared;
@@ -35,16 +34,9 @@ internal static class BaseImage
     /// <summary>Puts it into the registry, and returns its name.</summary>
     public static async Task<string> Make(TinyRegistry registry)
     {
-        var (tar, packed) = (registry.NewFile(), registry.NewFile());
+        var tar = registry.NewFile();
         var runtime = RuntimeEnvironment.GetRuntimeDirectory();
         (await CommandResult.Of(["bash", "-ec", Collect, "bash", runtime, registry.NewFile(), tar])).OrThrow();
-        await using var content = File.OpenRead(tar);
-        await using (var gzip = new GZipStream(File.Create(packed), CompressionLevel.NoCompression))
-        {
-            await content.CopyToAsync(gzip);
-        }
-
-        content.Position = 0;
         string[] variables =
         [
             "PATH=/usr/bin", "ASPNETCORE_HTTP_PORTS=8080", "DOTNET_RUNNING_IN_CONTAINER=true",
@@ -53,25 +45,6 @@ internal static class BaseImage
                where value is not null
                select $"{name}={value}",
         ];
-        var config = registry.AddJson(new
-        {
-            os = "linux",
-            architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
-            config = new { Env = variables },
-            rootfs = new { type = "layers", diff_ids = new[] { TinyRegistry.DigestOf(content) } },
-            history = new[] { new { comment = "Local files" } },
-        });
-        var manifest = registry.AddJson(new
-        {
-            schemaVersion = 2,
-            mediaType = TinyRegistry.ManifestType,
-            config = Descriptor("container.image.v1+json", config),
-            layers = new[] { Descriptor("image.rootfs.diff.tar.gzip", registry.Add(packed)) },
-        });
-        registry.Tag("base", "1", manifest.Digest);
-        return $"{registry.Host}/base:1";
+        return await registry.Publish("base", tar, new { Env = variables });
     }
-
-    private static object Descriptor(string type, (string Digest, long Size) blob) =>
-        new { mediaType = $"application/vnd.docker.{type}", digest = blob.Digest, size = blob.Size };
 }

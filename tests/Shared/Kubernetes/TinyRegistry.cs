@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.IO.Compression;
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 
@@ -48,9 +50,43 @@ internal sealed class TinyRegistry : IDisposable
 
     public void Tag(string name, string tag, string digest) => _tags[$"{name}:{tag}"] = digest;
 
+    /// <summary>Makes an image of one layer, and returns its name.</summary>
+    /// <param name="settings">The fields of the image's configuration, such as <c>Env</c>.</param>
+    public async Task<string> Publish(string name, string tar, object settings)
+    {
+        var packed = NewFile();
+        await using var content = File.OpenRead(tar);
+        await using (var gzip = new GZipStream(File.Create(packed), CompressionLevel.NoCompression))
+        {
+            await content.CopyToAsync(gzip);
+        }
+
+        content.Position = 0;
+        var config = AddJson(new
+        {
+            os = "linux",
+            architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
+            config = settings,
+            rootfs = new { type = "layers", diff_ids = new[] { DigestOf(content) } },
+            history = new[] { new { comment = "Local files" } },
+        });
+        var manifest = AddJson(new
+        {
+            schemaVersion = 2,
+            mediaType = ManifestType,
+            config = Descriptor("container.image.v1+json", config),
+            layers = new[] { Descriptor("image.rootfs.diff.tar.gzip", Add(packed)) },
+        });
+        Tag(name, "1", manifest.Digest);
+        return $"{Host}/{name}:1";
+    }
+
     public void Dispose() => _listener.Close();
 
     public static string DigestOf(Stream content) => $"sha256:{Convert.ToHexStringLower(SHA256.HashData(content))}";
+
+    private static object Descriptor(string type, (string Digest, long Size) blob) =>
+        new { mediaType = $"application/vnd.docker.{type}", digest = blob.Digest, size = blob.Size };
 
     private string PathOf(string digest) => Path.Combine(_folder, digest);
 

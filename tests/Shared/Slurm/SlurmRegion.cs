@@ -44,6 +44,19 @@ internal sealed class SlurmRegion : IAsyncDisposable
         await Slurm.RunAsRoot("chown", "-R", "nobody", Slurm.Home);
     }
 
+    /// <summary>Copies Apptainer with its libraries, and writes an image to the file that it returns.</summary>
+    public async Task<string> InstallApptainer()
+    {
+        var (from, home) = (Path.GetFullPath("../..", ApptainerImage.Program!), Slurm.Home);
+        if (from == "/usr") throw new InvalidOperationException("Put conda-forge's Apptainer first on the PATH.");
+        using var image = await ApptainerImage.Make();
+        await image.Save($"{home}/busybox.sif");
+        await Slurm.RunAsRoot("cp", "-a", from, $"{home}/apptainer");
+        await Slurm.RunAsRoot("chown", "-R", "nobody", home);
+        await Slurm.Run("ln -s ~/apptainer/bin/apptainer bin/");
+        return $"{home}/busybox.sif";
+    }
+
     /// <param name="times">What replaces the type's wall time.</param>
     public Task Configure(string times, string idleFor)
     {

@@ -92,6 +92,24 @@ internal sealed class SlurmTrial(SlurmRegion region)
         return (await Finish(job, 1))[0];
     }
 
+    /// <summary>Runs the page's training in an image, and lets Slurm preempt it once it has trained.</summary>
+    /// <remarks>It succeeds only if it resumes from what it has saved at the signal.</remarks>
+    public async Task<TaskDetail> RunInImage(string image)
+    {
+        var spec = SlurmRegion.Replace(SlurmRegion.Page[1], ("run:\n", $"run:\n  image: {image}\n"));
+        spec = SlurmRegion.Replace(spec, ("while [", """
+            ls -d /only-in-the-image || exit
+                [ $step = 0 ] || exit 0
+                step=1; echo trains
+                while [
+            """));
+        var job = (await _lepton.SubmitAsync(spec, new SubmitOptions())).Job;
+        await region.Until("the training", async () => (await _lepton.GetJobAsync(job)).EndedAt is not null
+            || (await _slurm.Run($"LEPTON_DATA=data lepton logs {job} || :")).Contains("trains"));
+        foreach (var id in await _slurm.Jobs()) await _slurm.Run($"scancel --batch --signal=TERM {id}");
+        return (await Finish(job, 1))[0];
+    }
+
     /// <summary>Kills the silo while allocations run. Returns the jobs that outlast the restarted pool.</summary>
     public async Task<int> KillAndCountLeft()
     {

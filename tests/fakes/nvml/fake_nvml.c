@@ -33,6 +33,7 @@ typedef struct {
     int present, lost, mig_mode, mig_count, proc_count, links[MAX_GPU];
     char name[96], uuid[96], bus[32];
     int cc_major, cc_minor;
+    unsigned cluster, clique, fabric_state;
     uint64_t total, reserved, used, grow;
     unsigned util, mem_util, temp, power, recovery, remap[3];
     uint64_t ecc, reasons;
@@ -98,6 +99,7 @@ static void set_gpu(Gpu *g, const char *key, const char *value) {
     else if (!strcmp(key, "uuid")) snprintf(g->uuid, sizeof g->uuid, "%s", value);
     else if (!strcmp(key, "bus")) snprintf(g->bus, sizeof g->bus, "%s", value);
     else if (!strcmp(key, "cc")) sscanf(value, "%d.%d", &g->cc_major, &g->cc_minor);
+    else if (!strcmp(key, "fabric")) sscanf(value, "%u,%u,%u", &g->cluster, &g->clique, &g->fabric_state);
     else if (!strcmp(key, "mem_total_mib")) g->total = strtoull(value, NULL, 10);
     else if (!strcmp(key, "mem_reserved_mib")) g->reserved = strtoull(value, NULL, 10);
     else if (!strcmp(key, "mem_used_mib")) g->used = strtoull(value, NULL, 10);
@@ -353,12 +355,14 @@ EXPORT int nvmlDeviceGetMemoryInfo_v2(Handle *h, Memory2 *m) {
     DEVICE(h);
     NEWER();
     if (m->version != (sizeof *m | 2u << 24)) return leave(BAD_VERSION);
+    if (!g->total) return leave(NOT_SUPPORTED);
     uint64_t total = h->mig < 0 ? g->total : g->migs[h->mig].mib, used = h->mig < 0 ? used_mib(g) : 0, reserved = h->mig < 0 ? g->reserved : 0;
     m->total = total << 20; m->reserved = reserved << 20; m->used = used << 20; m->free = (total - reserved - used) << 20;
     return leave(OK);
 }
 EXPORT int nvmlDeviceGetMemoryInfo(Handle *h, Memory1 *m) {
     DEVICE(h);
+    if (!g->total) return leave(NOT_SUPPORTED);
     uint64_t total = h->mig < 0 ? g->total : g->migs[h->mig].mib, used = h->mig < 0 ? used_mib(g) + g->reserved : 0;
     m->total = total << 20; m->used = used << 20; m->free = (total - used) << 20;
     return leave(OK);
@@ -457,6 +461,15 @@ EXPORT int nvmlDeviceGetTopologyCommonAncestor(Handle *a, Handle *b, int *level)
 EXPORT int nvmlDeviceGetP2PStatus(Handle *a, Handle *b, int index, int *status) {
     DEVICE(a);
     *status = index == 2 && !g->links[b->gpu] ? 1 : 0;
+    return leave(OK);
+}
+typedef struct {
+    unsigned version; unsigned char cluster[16]; int status; unsigned clique; unsigned char state; unsigned health;
+} Fabric;
+EXPORT int nvmlDeviceGetGpuFabricInfoV(Handle *h, Fabric *f) {
+    DEVICE(h); WHOLE_ONLY(h); NEWER();
+    if (f->version != (sizeof *f | 2u << 24)) return leave(BAD_VERSION);
+    *f = (Fabric){ f->version, { g->cluster }, OK, g->clique, g->fabric_state, 0 };
     return leave(OK);
 }
 EXPORT int nvmlDeviceGetNvLinkState(Handle *h, unsigned link, unsigned *active) {

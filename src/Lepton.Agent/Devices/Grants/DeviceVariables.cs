@@ -15,13 +15,22 @@ internal static class DeviceVariables
     /// <summary>Is a variable of this name set by the agent alone?</summary>
     public static bool IsOurs(string name) => VariableNames.IsOfDevices(name);
 
-    public static IReadOnlyDictionary<string, string> Make(ImmutableArray<GrantedDevice> devices)
+    /// <param name="declared">The names of the variables of all devices in the node's inventory.</param>
+    public static IReadOnlyDictionary<string, string> Make(
+        ImmutableArray<GrantedDevice> devices, IEnumerable<string>? declared = null)
     {
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
         var cuda = string.Join(',', devices.Where(d => d.IsCuda).Select(d => d.Device.Uuid));
         variables["CUDA_VISIBLE_DEVICES"] = cuda;
         variables["NVIDIA_VISIBLE_DEVICES"] = cuda.Length > 0 ? cuda : "void";
         variables["CUDA_DEVICE_ORDER"] = "PCI_BUS_ID";
+
+        // HIP takes an empty variable as unset, and would show all of AMD's GPUs.
+        if (declared?.Any(IsOfAmd) == true && !devices.Any(device => device.Variables.Keys.Any(IsOfAmd)))
+        {
+            variables["HIP_VISIBLE_DEVICES"] = "-1";
+        }
+
         if (devices.IsEmpty) return variables;
         variables["LEPTON_DEVICES"] = Joined(devices, d => d.Device.Uuid);
         variables["LEPTON_DEVICE_MODELS"] = Joined(devices, d => d.Device.Model);
@@ -33,6 +42,8 @@ internal static class DeviceVariables
         if (devices is [{ MpsPipes: { } pipes, Grant: { IsWhole: false } part }]) ThroughMps(variables, pipes, part);
         return variables;
     }
+
+    private static bool IsOfAmd(string name) => name is "ROCR_VISIBLE_DEVICES" or "HIP_VISIBLE_DEVICES";
 
     /// <summary>The one visible device is number 0 to the client.</summary>
     private static void ThroughMps(Dictionary<string, string> variables, string pipes, DeviceGrant part)

@@ -22,6 +22,9 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
     /// <summary>Whether a task with these devices can open no other GPU.</summary>
     public Func<IReadOnlySet<string>, bool> HidesOtherGpus { get; init; } = _ => false;
 
+    /// <summary>Whether tasks are told their GPUs by index, which would shift if a peer's GPU were closed.</summary>
+    public Func<bool> ShowsIndexes { get; init; } = () => false;
+
     /// <summary>Confines an attempt whose cgroup exists.</summary>
     /// <exception cref="IOException">The kernel refuses it.</exception>
     public async Task Enter(Workload workload, NodeId node, long memoryBytes, CancellationToken cancel)
@@ -99,6 +102,7 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
         var peers = assignment.Run.Gang is null ? null : _peers.Values.FirstOrDefault(known => known.Name == name);
         _peers[assignment.Attempt] = peers ??= new Peers(name);
         peers.Members[assignment.Attempt] = [.. assignment.Devices.OrEmpty().Select(device => device.Uuid)];
+        if (ShowsIndexes()) peers.Indexed.UnionWith(assignment.GangDevices.OrEmpty());
         return peers;
     }
 
@@ -128,6 +132,10 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
         /// <summary>The devices of members that may come late. They count until any member leaves.</summary>
         public string[]? Expected { get; set; }
 
-        public HashSet<string> Devices() => [.. Members.Values.SelectMany(devices => devices), .. Expected ?? []];
+        /// <summary>The devices that the members' indexes count. They stay open until the last member leaves.</summary>
+        public HashSet<string> Indexed { get; } = [];
+
+        public HashSet<string> Devices() =>
+            [.. Members.Values.SelectMany(devices => devices), .. Expected ?? [], .. Indexed];
     }
 }

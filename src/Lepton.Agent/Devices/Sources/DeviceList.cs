@@ -13,6 +13,10 @@ internal static class DeviceList
         return [.. inventory.Devices.Select(d => One(d, islands))];
     }
 
+    /// <summary>The NVLink domain that all GPUs of the machine share with other machines; null: there is none.</summary>
+    public static string? NvLinkDomainOf(DeviceInventory inventory) =>
+        inventory.Devices.Select(device => device.NvLinkDomain).Distinct().ToList() is [var only] ? only : null;
+
     public static Device Of(DeclaredDevice declared, int index) =>
         new(declared.Id, declared.Kind, declared.Model, declared.MemoryBytes, Emulated: false)
         {

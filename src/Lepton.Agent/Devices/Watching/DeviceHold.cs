@@ -45,7 +45,9 @@ internal sealed class DeviceHold(
         for (var i = 0; i < devices.Length; i++)
         {
             // A whole device ends where its memory ends; only parts can be overrun.
-            _over[i] = used[i] is { } bytes && !devices[i].Grant.IsWhole && bytes > devices[i].Grant.MemoryBytes ? _over[i] + 1 : 0;
+            // A part of 0 bytes is of a device whose size the driver does not tell.
+            var isOver = devices[i].Grant is { IsWhole: false, MemoryBytes: > 0 and var most } && used[i] > most;
+            _over[i] = isOver ? _over[i] + 1 : 0;
             if (_over[i] < LooksBeforeKill || _told) continue;
             _told = true;
             overrun(

@@ -11,6 +11,9 @@ public sealed record PoolAgentEntry
     /// <summary>Further options of the agent, such as <c>--containers docker</c>.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
+    /// <summary>What a machine without <see cref="Program"/> downloads. Other platforms ask the region.</summary>
+    public IReadOnlyList<AgentArchiveEntry> Download { get; init; } = [];
+
     /// <summary>The agent's state lies below it, under the machine's name.</summary>
     public string Folder { get; init; } = "/var/lib/lepton";
 
@@ -30,6 +33,7 @@ public sealed record PoolAgentEntry
         {
             Program = map.Text("program") ?? usual.Program,
             Arguments = map.Texts("arguments") ?? [],
+            Download = map.Map("download") is { } archives ? AgentArchiveEntry.Read(archives) : usual.Download,
             Folder = map.Text("folder") ?? usual.Folder,
             Systemd = map.Flag("systemd") ?? usual.Systemd,
             PowerOff = map.Text("powerOff") ?? usual.PowerOff,
@@ -46,6 +50,7 @@ public sealed record PoolAgentEntry
             errors.Check(program is [not '-', ..], $"{at}.{name}", program, "a program");
         }
 
+        foreach (var archive in Download) archive.Check($"{at}.download", errors);
         errors.Check(Folder.StartsWith('/'), $"{at}.folder", Folder, "an absolute path");
         if (PowerOffAfter == TimeSpan.Zero) return;
         errors.Range(PowerOffAfter, TimeSpan.FromMinutes(1), TimeSpan.FromDays(7), $"{at}.powerOffAfter");

@@ -44,6 +44,7 @@ public sealed record SlurmEntry
     internal void Check(string at, PoolAgentEntry agent, RegionConfigurationValidator.Found errors)
     {
         errors.Check(Shell is [not "", ..], $"{at}.slurm.shell", "", "a command, such as [ssh, login, sh]");
+        errors.Check(agent.Download.Count == 0, $"{at}.agent.download", "given", "none for Slurm: use agent.program");
         errors.Check(Logs is [not '~', ..], $"{at}.slurm.logs", Logs, "a folder, without ~");
         var isOne = Cluster is null
             || (Cluster is not ("" or "all") && !Cluster.Contains(',', StringComparison.Ordinal));

@@ -1,6 +1,6 @@
 namespace Lepton.Specs;
 
-/// <summary>Converts a Job of Kubernetes or a PyTorchJob or TFJob of Kubeflow.</summary>
+/// <summary>Converts a Job of Kubernetes or a TrainJob, PyTorchJob or TFJob of Kubeflow.</summary>
 internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger ledger)
 {
     private const string QueueLabel = "kueue.x-k8s.io/queue-name";
@@ -19,7 +19,8 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
 
     /// <summary>Other projects have a kind Job too, with other fields.</summary>
     public static bool Reads(Source document) => (document["apiVersion"]?.Text, document["kind"]?.Text)
-        is ("batch/v1", "Job") or ("kubeflow.org/v1", "PyTorchJob" or "TFJob");
+        is ("batch/v1", "Job") or ("kubeflow.org/v1", "PyTorchJob" or "TFJob")
+        or ("trainer.kubeflow.org/v1alpha1", "TrainJob");
 
     public void Convert(string name)
     {
@@ -27,6 +28,7 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         var metadata = manifest["metadata"];
         var kind = manifest["kind"]!.Is("Job") ? ConvertJob()
             : manifest["kind"]!.Is("TFJob") ? ConvertTensorFlowJob()
+            : manifest["kind"]!.Is("TrainJob") ? ConvertTrainJob()
             : ConvertPyTorchJob();
         common.Header(kind, metadata?["name"] ?? metadata?["generateName"], name);
         draft.CopyMap("labels", metadata?["labels"]);
@@ -64,6 +66,33 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         ledger.Implied(template?["spec"]?["restartPolicy"], "Never", "OnFailure");
         new PodConverter(template, draft, ledger).Convert(manifest.Line, isIndexed, []);
         return isArray ? "TaskArray" : "Task";
+    }
+
+    /// <summary>A TrainJob overrides a runtime, which is another object of the cluster.</summary>
+    private string ConvertTrainJob()
+    {
+        if (spec?["trainer"] is not { } trainer || trainer["image"] is null)
+        {
+            throw new NotConvertibleException(
+                manifest.Line, "The TrainJob takes its image from its runtime, which is not in this file.",
+                "Copy image and command from that runtime to spec.trainer.");
+        }
+
+        var container = new PodConverter(null, draft, ledger);
+        container.ConvertContainer(trainer, trainer["resourcesPerNode"], isIndexed: false, s_ofTraining);
+        if (trainer["numNodes"] is { Count: { } size } nodes) draft.Set("gang", size, nodes);
+        else draft.Set("gang", 1);
+        ledger.Implied(trainer["numProcPerNode"], "auto", "gpu");
+        if (trainer["numProcPerNode"] is { Count: not null } each)
+        {
+            draft.SetIn("run.env", "PET_NPROC_PER_NODE", each.Text!, each);
+        }
+
+        ledger.Carried(spec["runtimeRef"]?.Leaves ?? []);
+        ledger.Changed(spec["runtimeRef"], "The runtime is not read. The members get the variables of torchrun.");
+        ConvertPolicy(spec);
+        ledger.Advise(spec, field => field == "initializer" ? "Use `inputs`, which takes hf:// and buckets." : null);
+        return "Gang";
     }
 
     private string ConvertPyTorchJob()

@@ -28,11 +28,7 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
             ledger.Changed(name, "The container is the task, and has the name of the job.");
         }
 
-        draft.Copy("run.image", main["image"]);
-        new ContainerProgram(main, draft, ledger).Convert(isIndexed, provided);
-        if (main["workingDir"] is { Text: { } folder } given) draft.Set("run.workdir", Draft.Literal(folder), given);
-        else ledger.Note(0, isDropped: false, "working folder", OwnFolder);
-        ConvertResources(main["resources"]);
+        ConvertContainer(main, main["resources"], isIndexed, provided);
         draft.CopyMap("labels", template?["metadata"]?["labels"]);
         draft.CopyMap("placement.nodeSelector", pod?["nodeSelector"]);
         draft.Copy("preemption.graceSeconds", pod?["terminationGracePeriodSeconds"]);
@@ -42,6 +38,16 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
         ledger.Implied(pod?["hostNetwork"], "true");
         ledger.Advise(main, AdviceOn);
         ledger.Advise(pod, AdviceOn);
+    }
+
+    /// <summary>Converts an image, its program and its resources. The trainer of a TrainJob has only these.</summary>
+    public void ConvertContainer(Source main, Source? resources, bool isIndexed, string[] provided)
+    {
+        draft.Copy("run.image", main["image"]);
+        new ContainerProgram(main, draft, ledger).Convert(isIndexed, provided);
+        if (main["workingDir"] is { Text: { } folder } given) draft.Set("run.workdir", Draft.Literal(folder), given);
+        else ledger.Note(0, isDropped: false, "working folder", OwnFolder);
+        ConvertResources(resources);
     }
 
     private static string? AdviceOn(string field) => field switch

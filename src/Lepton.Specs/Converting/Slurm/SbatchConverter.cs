@@ -17,7 +17,8 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
     public void Convert(string name)
     {
         if (!options.HasCommands) throw new NotConvertibleException(0, "The batch script has no command.");
-        var commands = new SlurmCommands(options.Script, ledger);
+        var script = new SlurmImage(options, draft, ledger).Convert();
+        var commands = new SlurmCommands(script, ledger);
         var allocation = new SlurmAllocation(options, commands, draft, ledger);
         var isArray = ConvertArray(allocation.IsGang);
         common.Header(allocation.IsGang ? "Gang" : isArray ? "TaskArray" : "Task", options["job-name"], name);
@@ -30,7 +31,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         ConvertRecovery(commands);
         ConvertExport();
 
-        ConvertScript(commands, allocation);
+        ConvertScript(script, commands, allocation);
         foreach (var option in options.Effective)
         {
             if (AdviceOn(option) is { } advice) ledger.Dropped(option, advice);
@@ -49,12 +50,12 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         "begin" => "Use `startAfter`, with a time zone.",
         "deadline" => "Use `deadline`, with a time zone.",
         "constraint" => "Use `resources.accelerators` for a GPU model, or `placement.nodeSelector` for labels.",
-        "container-image" => "Use `run.image`.",
+        "container-mounts" => "Use `volumes`, `inputs` or `files`.",
         _ => null,
     };
 
     /// <summary>The commands stay as they are, so a shell expands them once, as it did under Slurm.</summary>
-    private void ConvertScript(SlurmCommands commands, SlurmAllocation allocation)
+    private void ConvertScript(ForeignScript script, SlurmCommands commands, SlurmAllocation allocation)
     {
         var interpreter = ShellText.InterpreterOf(options.Script.Text) ?? ["/bin/bash"];
         var isShell = interpreter.Any(word => ShellText.IsShell(word) && Path.GetFileName(word) != "fish");
@@ -74,7 +75,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         if (before.Count > 0 && isLogin) prelude.Add("PATH=\"$LEPTON_SLURM_DIR:$PATH\"");
         if (!isShell) before.AddRange(["/bin/sh", "-c", string.Join('\n', [.. prelude, "exec \"$@\""]), "sh"]);
         if (before.Count > 0) draft.Set("run.interpreter", Draft.Texts([.. before, .. interpreter]));
-        var lines = options.Script.Text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
+        var lines = script.Text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
         draft.Set("run.script", ForeignScript.WithPrelude(string.Join('\n', lines), isShell ? prelude : []));
     }
 

@@ -34,6 +34,7 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
             {
                 "--mpi" => "Each task would run alone. See MPI in job-gangs.md.",
                 "--multi-prog" or "--het-group" => "srun refuses it. Call srun for each command, with & and wait.",
+                "--container-mounts" => "Use `volumes`, `inputs` or `files`.",
                 _ => "srun starts no container. Name the image in `run.image`.",
             };
             ledger.Note(script.LineOf(option), isDropped: true, $"srun {option.Value}", advice);
@@ -62,7 +63,7 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
     [GeneratedRegex(@"(?<![\w.-])(?:srun|scontrol(?= +show +hostname| +(requeue)\b))(?![\w./-])")]
     private static partial Regex Provided();
 
-    [GeneratedRegex(@"(?<![\w-])--(?:container-image|container|multi-prog|het-group|mpi(?![= ]none))(?![\w-])")]
+    [GeneratedRegex(@"(?<![\w-])--(?:container(?:-image|-mounts)?|multi-prog|het-group|mpi(?![= ]none))(?![\w-])")]
     private static partial Regex StepOption();
 
     /// <summary>

@@ -37,7 +37,12 @@ internal static class FetchWords
             }
         }
 
-        return null;
+        var pulls = shape.Image is { } image
+            ? books.Ledger.Environments.BuildsOf(image).Values.FirstOrDefault(node => !node.Has(image))
+            : null;
+        return pulls is null
+            ? null
+            : new(PendingReason.DataNotReady, $"its image is being pulled to {pulls.Id}", "wait for the download");
     }
 
     /// <summary>What is added to the words on an attempt.</summary>
@@ -56,7 +61,8 @@ internal static class FetchWords
                 : "";
         }
 
-        var work = flight.Shape.Environment is null ? fetches
+        var onlyPulls = flight is { Template.Image: not null, Shape.Inputs.IsEmpty: true, FetchesObject: false };
+        var work = flight.Shape.Environment is null ? onlyPulls && progress == "" ? "pulls its image" : fetches
             : flight.Shape.Inputs.IsEmpty || flight.FoundInputs ? "builds the environment"
             : $"{fetches}, builds the environment";
         return $"; it {work} and holds no devices";

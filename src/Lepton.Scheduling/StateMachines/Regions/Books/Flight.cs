@@ -36,8 +36,9 @@ internal sealed class Flight
     public FetchProgress? Fetch { get; set; }
 
     /// <summary>The keys of what a set-up attempt brings to its node.</summary>
-    public IEnumerable<string> SetupKeys => Shape.Inputs.Select(input => input.Key).Concat(
-        Shape.Environment is { } key ? [key] : []);
+    public IEnumerable<string> SetupKeys => Shape.Inputs.Select(input => input.Key)
+        .Concat(Shape.Environment is { } key ? [key] : [])
+        .Concat(Template.Image is { } image && Template.PullsImage() ? [TaskImages.KeyOf(image)] : []);
 
     public required TenantId Tenant { get; init; }
 

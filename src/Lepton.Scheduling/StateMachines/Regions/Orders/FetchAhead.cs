@@ -70,11 +70,12 @@ internal sealed class FetchAhead(RegionBooks books)
         return from hold in books.Holds.OfNodes
                where hold.Kind is HoldKind.Reservation or HoldKind.Preemption or HoldKind.Assignment
                where books.Neighbours.ResidentOf(hold.Owner) is { Template: var task }
-                   && (task.Setup is not null || !task.Inputs.IsDefaultOrEmpty) && task.Demand.NeedsDevices
+                   && (task.Setup is not null || task.Image is not null || !task.Inputs.IsDefaultOrEmpty)
+                   && task.Demand.NeedsDevices
                let shape = books.Neighbours.PendingShape(hold.Owner)
-               where shape is { Needs.IsEmpty: false, HasRoles: false }
+               where shape is { NodeNeeds.IsEmpty: false, HasRoles: false }
                from node in hold.Nodes.Pieces.Select(piece => books.Ledger.Nodes[piece.Node])
-               where !shape.Needs.All(node.Has) && !node.IsBeingSetUpFor(shape) && CopyJobs.Takes(node, shape)
+               where !shape.NodeNeeds.All(node.Has) && !node.IsBeingSetUpFor(shape) && CopyJobs.Takes(node, shape)
                    && !_ordered.ContainsKey((hold.Owner.Job, node.Id))
                    && (!books.Copies.Crosses(shape, node) || MayPayAhead(hold.Owner))
                select (hold, node);
@@ -89,8 +90,11 @@ internal sealed class FetchAhead(RegionBooks books)
         var run = books.Queue.Find(task)?.Run ?? books.Queue.Find(task.Job)!.RunOf(task.Index, null);
         var builds = isReserved && run.Template.Setup is { } setup && !node.Has(setup.Key)
             && node.Free.Fits(SetupGate.OfBuild) && !books.Setups.HasFailed(task.Job);
-        var reader = builds ? run.Template : run.Template with { Setup = null };
-        if (!builds && CachedInput.AllOf(reader.Inputs, run.Tenant).All(input => node.Has(input.Key))) return;
+        var pulls = isReserved && run.Template.Image is { } image && !node.Has(TaskImages.KeyOf(image));
+        var reader = builds
+            ? run.Template
+            : run.Template with { Setup = null, Image = pulls ? run.Template.Image : null };
+        if (!builds && !pulls && CachedInput.AllOf(reader.Inputs, run.Tenant).All(input => node.Has(input.Key))) return;
 
         var order = new OrderCopy(run.Tenant, run.Queue, reader) { Priority = run.Priority, User = run.User };
         var target = new CopyTarget(node.Id, ToStore: false) { AheadOf = isReserved ? task : null };

@@ -38,13 +38,10 @@ internal sealed class SetupGate(RegionBooks books)
         if (books.Queue.Find(task.Job)?.Spec.Groups[0].Template.CopyTarget is not null) return SetupStep.Build;
         var lacksObject = node is not null && shape.NeedsDevices && books.FetchesObjectFirst(task)
             && books.Queue.Find(task)?.FetchedOn != node.Id;
-        if (!lacksObject && (shape.Needs.IsEmpty || (node is not null && shape.Needs.All(node.Has))))
-        {
-            return SetupStep.Start;
-        }
+        var isBuilt = node is not null && (shape.NodeNeeds.IsEmpty || shape.NodeNeeds.All(node.Has));
+        if (!lacksObject && (node is null ? shape.Needs.IsEmpty : isBuilt)) return SetupStep.Start;
 
         // The owner of a guest counts its failures.
-        var isBuilt = node is not null && shape.Needs.All(node.Has);
         var tries = !isBuilt && books.Queue.Find(task.Job) is { } job ? TriesLeft(job, task, shape) : 1;
         var waiting = books.Queue.Find(task);
         var builds = waiting?.Run?.SetupsBefore ?? waiting?.Setups ?? 0;

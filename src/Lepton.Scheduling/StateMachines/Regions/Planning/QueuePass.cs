@@ -345,7 +345,7 @@ internal sealed class QueuePass
         var room = _setups.Prepare(shape, asker);
         var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);
         if (!choice.IsNowhere && _setups.Start(shape, asker, choice, room, now, effects, ref _mayAskOn)) return true;
-        if (!choice.IsNowhere && shape.Needs.IsEmpty) return false;
+        if (!choice.IsNowhere && shape.Needs.IsEmpty && choice.Node?.IsBeingSetUpFor(shape) != true) return false;
         if (choice.IsNowhere && _setups.FetchAhead(job, shape, asker, now, effects)) return true;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.

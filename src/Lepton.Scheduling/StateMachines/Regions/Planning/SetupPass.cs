@@ -34,7 +34,7 @@ internal sealed class SetupPass(
     /// <summary>Releases what is counted for other set-ups, and returns the task's reservation.</summary>
     public Reservation? Prepare(TaskShape shape, in Asker asker)
     {
-        var maySetUp = !shape.Needs.IsEmpty || FetchesFirst(shape, asker);
+        var maySetUp = !shape.NodeNeeds.IsEmpty || FetchesFirst(shape, asker);
         var room = maySetUp && books.Holds.Calendar.TryGet(asker.Task, out var own) ? own : null;
         _waits.Release(room is null ? shape : null, asker.Task.Job);
         return room;

@@ -56,7 +56,7 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
     /// <summary>Counts the task that builds on the chosen node, once. True: the choice has to be made again.</summary>
     public bool CountBuilder(TaskShape shape, in Asker asker, in Choice choice)
     {
-        if (!Awaits(shape, choice) || !shape.Needs.SelectMany(Builders).Contains(choice.Node!)) return false;
+        if (!Awaits(shape, choice) || !shape.NodeNeeds.SelectMany(Builders).Contains(choice.Node!)) return false;
         if (!_builders.Add(choice.Node!)) return false;
         Count(shape, asker.Queue, choice);
         return true;
@@ -86,7 +86,7 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
     {
         if (_counted is null) return;
         var isSame = _fetching is null
-            ? next is not null && _counted.Needs.SequenceEqual(next.Needs)
+            ? next is not null && _counted.NodeNeeds.SequenceEqual(next.NodeNeeds)
             : _fetching == job && _counted.Equals(next);
         if (isSame) return;
         _trial.Dispose();

@@ -173,7 +173,8 @@ internal sealed class CopyJobs(RegionBooks books)
                 .Select(route => route with { SharedBy = Math.Min(1, route.SharedBy) })],
             CopyTarget = target,
         };
-        return reader.Setup is null ? copy : copy with
+        var pulls = reader.Image is not null && target.AheadOf is not null;
+        return reader.Setup is null && !pulls ? copy : copy with
         {
             Demand = new(Capacity.Zero) { Isolation = reader.Demand.Isolation & IsolationAbilities.Container },
             Setup = reader.Setup,
