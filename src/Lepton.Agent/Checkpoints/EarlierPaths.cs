@@ -37,12 +37,8 @@ internal sealed class EarlierPaths(
         }
         else
         {
-            // A container loses what it writes outside its mounts. Engines would split a path at a comma.
-            draft.MappedFolders.AddRange(
-                from path in _earlier
-                where path.StartsWith('/') && !path.AsSpan().ContainsAny(",\"\n")
-                from own in new[] { folder.Work, folder.Shared is null ? folder.DefaultCheckpoint : folder.Checkpoint }
-                select (own, Path.Join(path, Path.GetFileName(own))));
+            // A container loses what it writes outside its mounts.
+            draft.MappedFolders.AddRange(_earlier.SelectMany(path => TaskMounts.Below(path, folder)));
         }
 
         return Task.CompletedTask;

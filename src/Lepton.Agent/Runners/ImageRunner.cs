@@ -19,7 +19,8 @@ internal sealed class ImageRunner(
     {
         if (images is null) return await containers.Prepare(workload, cancel);
         var image = await images.Get(workload.Assignment, workload.Image!, cancel);
-        var call = ApptainerCall.Of(images.Engine.Program, workload, image, devices.ForContainer(workload.Assignment));
+        var options = ApptainerOptions.Of(workload, image, devices.ForContainer(workload.Assignment));
+        var call = new ApptainerCall(images.Engine.Program, options);
         call.Save(workload.Folder);
         var wrapped = workload with
         {

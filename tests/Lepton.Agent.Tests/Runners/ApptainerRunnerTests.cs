@@ -26,7 +26,7 @@ public sealed class ApptainerRunnerTests : RunnerContract
 
         Assert.Null(await Bench.Parts.Apptainer!.Engine.Probe(default));
         Assert.Contains("users of their own", await withUsers.Probe(default), StringComparison.Ordinal);
-        Assert.Contains("cannot start", await new ApptainerEngine("/bin/false", Bench.Folder).Probe(default));
+        Assert.Contains("starts no container", await new ApptainerEngine("/bin/false", Bench.Folder).Probe(default));
     }
 
     [Fact]

@@ -73,7 +73,7 @@ internal sealed class ApptainerEngine(string name, string stateFolder) : IContai
         var empty = Directory.CreateDirectory(Path.Combine(stateFolder, "empty-image")).FullName;
         var system = string.Join(',', s_systemFolders.Where(Directory.Exists));
         var tried = await Call(["exec", .. Options, "--bind", system, empty, "/bin/true"], s_probeLimit, cancel);
-        return tried.Ok ? null : $"apptainer cannot start a container: {tried.Why.TrimEnd('.')}. Check its installation";
+        return tried.Ok ? null : $"apptainer starts no container: {tried.Why.TrimEnd('.')}. Check its installation";
     }
 
     /// <param name="scratch">The folder for its downloads and temporary files; null: its usual ones.</param>

@@ -101,14 +101,6 @@ internal sealed class ApptainerImages(ApptainerEngine engine, EnvironmentStore s
                 string[] build = ["build", "--force", "--fix-perms", "--sandbox", root, SourceOf(image)];
                 var built = await engine.Call(build, ImageFetch.PullLimit, cancel, scratch);
                 if (built.Ok) break;
-                if (built.Error.Contains("no space left", StringComparison.OrdinalIgnoreCase))
-                {
-                    throw new PreparationException($"The image '{image}' does not fit on the disk of this machine.")
-                    {
-                        IsNodeFault = true,
-                    };
-                }
-
                 if (stamp != "") throw new PreparationException($"The image '{image}' cannot be read: {built.Why}.");
                 await ImageFetch.BeforeRetry(image, built, tried, cancel);
             }

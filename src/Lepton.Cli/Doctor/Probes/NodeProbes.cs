@@ -56,7 +56,9 @@ internal sealed class NodeProbes(ProbeJobs jobs, ProbePlan plan, NodeDetail node
 
     private async Task Isolation(string prefix, string? image)
     {
-        var limits = new LimitProbes(isContainer: image is not null || node.Cluster is not null);
+        // Apptainer leaves limits to the agent, as for a process.
+        var hasEngine = node.Labels.GetValueOrDefault("container-engine") != "apptainer";
+        var limits = new LimitProbes(isContainer: (image is not null && hasEngine) || node.Cluster is not null);
         var memory = await Run($"{prefix}memory", LimitProbes.Greedy, image, asks => asks["memory"] = "64MiB");
         _found.Add(limits.Memory(Check($"{prefix}memory"), memory));
         var cpu = await Run($"{prefix}cpu", LimitProbes.Busy, image, asks => asks["cpus"] = "100m");

@@ -1,0 +1,41 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Devices.Grants;
+
+namespace Lepton.Agent.Containers.Apptainer;
+
+/// <summary>Writes the options that give a container the folders and devices of its task.</summary>
+internal static class ApptainerOptions
+{
+    public static string[] Of(Workload workload, UnpackedImage image, ContainerDevices devices)
+    {
+        var (task, folder) = (workload.Template, workload.Folder);
+        var input = workload.Input is { } path && !path.StartsWith($"{folder.Home}/", StringComparison.Ordinal)
+            ? path
+            : null;
+        var shared = workload.SharedFolders.Concat(devices.MpsPipes is { } pipes ? [pipes] : []);
+        var mounts = TaskMounts.Of(folder, input, shared, workload.ReadOnlyFolders)
+            .Select(mount => (Source: mount.Path, Target: mount.Path, mount.ReadOnly))
+            .Concat(workload.MappedFolders.Select(mount => (mount.Source, mount.Target, ReadOnly: false)));
+
+        // An entry point expects the working folder of its image.
+        var start = task is { UsesEntryPoint: true, Files: null } ? image.WorkFolder : folder.Work;
+        List<string> options =
+        [
+            .. ApptainerEngine.Options, "--cwd", workload.WorkFolder ?? start,
+            "--home", workload.Variables.GetValueOrDefault("HOME") ?? folder.Work,
+        ];
+        if (devices.Uuids.Count > 0) options.Add("--nv");
+
+        // Apptainer mounts in the given order, and a later mount would hide those below it.
+        foreach (var (source, target, isReadOnly) in mounts.OrderBy(mount => mount.Target.Length))
+        {
+            var fields = $"{Field($"source={source}")},{Field($"destination={target}")}";
+            options.AddRange("--mount", $"type=bind,{fields}{(isReadOnly ? ",ro" : "")}");
+        }
+
+        return [.. options, image.Root];
+    }
+
+    /// <summary>The value of <c>--mount</c> is a line of CSV.</summary>
+    private static string Field(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+}
