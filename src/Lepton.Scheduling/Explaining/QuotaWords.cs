@@ -46,10 +46,8 @@ internal static class QuotaWords
         QueueDesk desk, int queue, long[] asked, RegionId region, Func<int, ImmutableArray<QuotaBorrower>> borrowersOf)
     {
         var quotas = desk.Quotas;
-        var lacking = Enumerable.Range(0, asked.Length)
-            .Where(one => asked[one] > Math.Max(0, quotas.Unused(queue, one))).ToList();
-        if (lacking.Exists(one => quotas.HeldBy(queue, one) + asked[one] > quotas.NominalOf(queue, one))) return null;
-        if (lacking is not [var kind, ..] || borrowersOf(kind) is not [_, ..] borrowers) return null;
+        if (LackedWithinQuota(quotas, queue, asked) is not { } kind) return null;
+        if (borrowersOf(kind) is not [_, ..] borrowers) return null;
         var within = borrowers.Any(one => one.ReturnsWithin is null) ? null : borrowers.Max(one => one.ReturnsWithin);
         var reclaim = desk.Tree.SettingsOf(queue).Reclaim;
         return new(
@@ -64,6 +62,13 @@ internal static class QuotaWords
                     ? "wait until borrowing tasks end: the queue reclaims only from lower priorities"
                     : "wait until borrowing tasks end");
     }
+
+    /// <summary>Why a task within its queue's quota waits in a full region; null if it would have to borrow.</summary>
+    public static Verdict? OfFullRegion(QueueDesk desk, int queue, long[] asked, RegionId region) =>
+        LackedWithinQuota(desk.Quotas, queue, asked) is not { } kind ? null : new(
+            PendingReason.InsufficientCapacity,
+            $"asked {Amount(desk, kind, asked[kind])}; no node of {region} has the capacity{Others(desk, queue, kind)}",
+            "wait until a task ends");
 
     /// <summary>Why a firm task waits although its queue could borrow; null: that is not the reason.</summary>
     public static Verdict? OfFirm(
@@ -92,6 +97,15 @@ internal static class QuotaWords
         ResourceKinds.Cpu => Capacity.Cpus(amount),
         _ => string.Create(CultureInfo.InvariantCulture, $"{amount / 1000.0:0.###} {desk.Kinds.NameOf(kind)}"),
     };
+
+    /// <summary>The first kind that a queue cannot take now; null if there is none, or it would borrow one.</summary>
+    private static int? LackedWithinQuota(QuotaBook quotas, int queue, long[] asked)
+    {
+        var lacking = Enumerable.Range(0, asked.Length)
+            .Where(one => asked[one] > Math.Max(0, quotas.Unused(queue, one))).ToList();
+        var borrows = lacking.Exists(one => quotas.HeldBy(queue, one) + asked[one] > quotas.NominalOf(queue, one));
+        return borrows || lacking.Count == 0 ? null : lacking[0];
+    }
 
     /// <summary>Who else holds quota of the same cohort, most first.</summary>
     private static string Others(QueueDesk desk, int queue, int kind)

@@ -49,6 +49,21 @@ public sealed class CopyTests
         Assert.Equal(0, fleet.Data!.EgressBytes);
     }
 
+    [Fact]
+    public void No_advice_promises_a_start_in_a_region_without_a_copy()
+    {
+        var fleet = new Regions((1, "H100"), (1, "H100"))
+        {
+            Data = new(125e6, 10e9, 10 * Bytes),
+            Settings = settings => settings with { Queues = [new() { Name = "default" }, new() { Name = "other" }] },
+        };
+
+        var next = fleet.Submit(0, 0, In(0), 900).Submit(5, 0, Reading(Asks()), 10).Until(20).Explain(1).Next;
+
+        Assert.DoesNotContain(next, advice => advice.Contains("r1 reports", StringComparison.Ordinal));
+        Assert.Contains(next, advice => advice.StartsWith("copy its inputs", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 0)]

@@ -4,7 +4,7 @@ using static Lepton.Simulation.Tests.OneFleet.Regions;
 
 namespace Lepton.Simulation.Tests.OneFleet;
 
-/// <summary>No coordinator runs, so the shares stay where the settings put them.</summary>
+/// <summary>Without a coordinator, the shares stay where the settings put them.</summary>
 public sealed class QuotaWordsTests
 {
     [Fact]
@@ -55,6 +55,28 @@ public sealed class QuotaWordsTests
 
         Assert.Equal(PendingReason.QuotaExceeded, said.Reason);
         Assert.Contains("1 gpu in r2 (silent)", said.Evidence);
+    }
+
+    [Theory]
+    [InlineData(1, PendingReason.InsufficientCapacity)]
+    [InlineData(2, PendingReason.QuotaExceeded)]
+    public void A_full_region_is_the_cause_for_a_job_within_its_fleet_quota(int running, PendingReason reason)
+    {
+        static QueueSettings Team(string name, int share) => new()
+        {
+            Name = name,
+            Parent = "lab",
+            Quotas = [new("gpu", share * 1000) { Fleet = share * 2000, FollowsDemand = true }],
+        };
+        var fleet = new Regions((4, "H100"), (4, "H100"))
+        {
+            HasCoordinator = true,
+            Queues = [new() { Name = "lab" }, Team("nlp", 2), Team("default", 1)],
+        };
+        fleet.Submit(20, 0, In(0), 900, count: 4, queue: "nlp")
+            .Submit(30, 1, In(1), 900, count: running).Submit(40, 0, In(0), 900).Until(60);
+
+        Assert.Equal((reason, reason), (fleet.Explain(2).Reason, Why(fleet, 2).Reason));
     }
 
     [Fact]

@@ -44,6 +44,7 @@ internal sealed class QuotaGate : IGate
 
         Verdict? Words(long[] amounts) => QuotaWords.OfFirm(books.Desk, shape, number, amounts, books.Self, isReplica)
             ?? QuotaWords.OfLender(books.Desk, number, amounts, books.Self, kind => loans.Of(number, kind))
+            ?? (Fits(shape) ? null : QuotaWords.OfFullRegion(books.Desk, number, amounts, books.Self))
             ?? QuotaWords.Judge(books.Desk, number, amounts, books.Self);
     }
 }

@@ -57,7 +57,7 @@ internal sealed class ChangeTrial(RegionBooks books, RegionSearches searches, Ga
         var shape = wish.IsGuest
             ? TaskShape.OfGuest(template, books.Self)
             : TaskShape.Of(template, wish.Input, books.Settings.Fleet);
-        shape = shape.OfTeam(wish.Tenant);
+        shape = books.Copies.Narrow(shape.OfTeam(wish.Tenant), wish.Task.Job);
         return books.Near.IsOn
             ? books.Near.AsIf(shape, wish.Tenant, wish.Task.Job, template)
             : template.IsGang
