@@ -17,6 +17,15 @@ internal sealed record TraceReplay(string Policy)
     /// <summary>Real regions exchange summaries each second, which would take most of the replay's time.</summary>
     private static readonly TimeSpan s_summaryEvery = TimeSpan.FromSeconds(15);
 
+    private static readonly RebalancingSettings s_looseLimits = new()
+    {
+        Margin = 1,
+        Threshold = TimeSpan.FromMinutes(5),
+        MovesPerJob = 20,
+        MinimumRun = TimeSpan.FromMinutes(2),
+        NearlyDone = TimeSpan.FromMinutes(5),
+    };
+
     public TimeSpan CheckpointEvery { get; init; } = TimeSpan.FromSeconds(60);
 
     public long CheckpointBytes { get; init; } = 2_000_000_000;
@@ -36,6 +45,9 @@ internal sealed record TraceReplay(string Policy)
     public bool IsAutomatic { get; init; }
 
     public bool HasNoClaims { get; init; }
+
+    /// <summary>Plans may move work sooner, more often and for a smaller gain than by default.</summary>
+    public bool HasLooseLimits { get; init; }
 
     /// <summary>Null if the jobs read no data.</summary>
     public TraceInputs? Inputs { get; init; }
@@ -97,7 +109,7 @@ internal sealed record TraceReplay(string Policy)
             FetchesAfterPlacement = FetchesAfterPlacement,
             Stores = Inputs is null ? default : [new("s3://copies/", region, [], false) { IsCache = true }],
             Queues = [new QueueSettings { Name = QueueSettings.DefaultName, Order = order }],
-            Rebalancing = new() { Mode = mode, Within = RebalancingMode.Off },
+            Rebalancing = (HasLooseLimits ? s_looseLimits : new()) with { Mode = mode, Within = RebalancingMode.Off },
             RegionBeatEvery = s_summaryEvery,
             Links = new([.. fleet.Remove(region).Select(LinkTo)]),
         };

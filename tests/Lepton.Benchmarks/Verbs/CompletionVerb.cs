@@ -34,6 +34,7 @@ internal static class CompletionVerb
     private static readonly Option<int> s_seed = Number("--seed", 1, "seeds the noise of reported rates");
     private static readonly Option<bool> s_noTotals = new("--no-totals") { Description = "programs report no total" };
     private static readonly Option<bool> s_exact = new("--exact-timers") { Description = "delays no timer; slow" };
+    private static readonly Option<bool> s_loose = new("--loose-limits") { Description = "plans move work more often" };
     private static readonly Option<string?> s_starts = new("--starts") { Description = "file that lists all starts" };
     private static readonly Option<bool> s_inputs = new("--inputs") { Description = "jobs read large data sets" };
     private static readonly Option<int> s_gigabit = Number("--gbit", 5, "the rate of links, with --inputs");
@@ -44,7 +45,7 @@ internal static class CompletionVerb
         var command = new Command("completion", "Completion times on the traces of Sia, Pollux and Shockwave")
         {
             s_data, s_workloads, s_suite, s_policy, s_first, s_regions, s_checkpoint, s_seed, s_noTotals, s_exact,
-            s_starts, s_skew, s_gb, s_mode, s_inputs, s_gigabit, s_rules,
+            s_starts, s_skew, s_gb, s_mode, s_inputs, s_gigabit, s_rules, s_loose,
         };
         command.SetAction(Run);
         return command;
@@ -70,9 +71,9 @@ internal static class CompletionVerb
         var (regions, modes) = (parse.GetValue(s_regions), Chosen(parse, s_mode, s_modes));
         if (regions > 64) throw new UsageException("--regions is at most 64.");
         if (parse.GetValue(s_skew) is not (null or (>= 0 and <= 1))) throw new UsageException("--skew is from 0 to 1.");
-        if (regions == 1 && (parse.GetValue(s_skew) is not null || modes != s_modes))
+        if (regions == 1 && (parse.GetValue(s_skew) is not null || modes != s_modes || parse.GetValue(s_loose)))
         {
-            throw new UsageException("--skew and --mode need --regions.");
+            throw new UsageException("--skew, --mode and --loose-limits need --regions.");
         }
 
         if (regions == 1 && parse.GetValue(s_inputs)) throw new UsageException("--inputs needs --regions.");
@@ -85,6 +86,7 @@ internal static class CompletionVerb
                 CheckpointEvery = TimeSpan.FromSeconds(parse.GetValue(s_checkpoint)),
                 ReportsTotals = !parse.GetValue(s_noTotals),
                 HasExactTimers = parse.GetValue(s_exact),
+                HasLooseLimits = parse.GetValue(s_loose),
                 Seed = (ulong)parse.GetValue(s_seed),
                 HasRegionPerModel = regions > 1,
                 Skew = parse.GetValue(s_skew),
