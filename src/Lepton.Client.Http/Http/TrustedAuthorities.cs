@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -19,9 +20,16 @@ internal static class TrustedAuthorities
         ? new()
         : new()
         {
-            RemoteCertificateValidationCallback = (_, certificate, sent, errors) => errors == SslPolicyErrors.None
-                || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsSigned(certificate, sent, roots)),
+            RemoteCertificateValidationCallback = (sender, certificate, sent, errors) => errors == SslPolicyErrors.None
+                || (certificate is X509Certificate2 server && HasName(sender, server, errors)
+                    && IsSigned(server, sent, roots)),
         };
+
+    // Regions often have only an IP address, and not every system looks for one among a certificate's names.
+    private static bool HasName(object sender, X509Certificate2 server, SslPolicyErrors errors) =>
+        !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+        || (sender is SslStream { TargetHostName: var host } && IPAddress.TryParse(host, out var address)
+            && server.MatchesHostname(address.ToString(), allowWildcards: false, allowCommonName: false));
 
     private static X509Certificate2Collection? Read(string? file)
     {
@@ -39,7 +47,7 @@ internal static class TrustedAuthorities
         }
     }
 
-    private static bool IsSigned(X509Certificate? certificate, X509Chain? sent, X509Certificate2Collection roots)
+    private static bool IsSigned(X509Certificate2 server, X509Chain? sent, X509Certificate2Collection roots)
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
@@ -48,6 +56,6 @@ internal static class TrustedAuthorities
         policy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
         policy.CustomTrustStore.AddRange(roots);
         if (sent is not null) policy.ExtraStore.AddRange(sent.ChainPolicy.ExtraStore);
-        return certificate is X509Certificate2 own && chain.Build(own);
+        return chain.Build(server);
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -38,6 +39,21 @@ public sealed class TrustedAuthoritiesTests : IDisposable
         Assert.False(Accepts(_own, 1, UnknownRoot | SslPolicyErrors.RemoteCertificateNameMismatch));
     }
 
+    [Theory]
+    [InlineData("10.0.0.1", true, true)]
+    [InlineData("10.0.0.2", true, false)]
+    [InlineData("10.0.0.1", false, false)]
+    public async Task An_address_that_the_system_overlooks_counts_if_the_authority_signed_it(
+        string host, bool isOwn, bool isAccepted)
+    {
+        await File.WriteAllTextAsync(_file, _own.ExportCertificatePem());
+        await using var stream = new SslStream(new MemoryStream());
+        await Assert.ThrowsAsync<IOException>(() => stream.AuthenticateAsClientAsync(host));
+
+        Assert.Equal(
+            isAccepted, Accepts(isOwn ? _own : _other, 1, SslPolicyErrors.RemoteCertificateNameMismatch, stream));
+    }
+
     [Fact]
     public void Without_certificates_the_system_decides()
     {
@@ -53,11 +69,15 @@ public sealed class TrustedAuthoritiesTests : IDisposable
         return request.CreateSelfSigned(s_now.AddDays(-9), s_now.AddDays(9));
     }
 
-    private bool Accepts(X509Certificate2 signer, int daysLeft, SslPolicyErrors errors)
+    private bool Accepts(X509Certificate2 signer, int daysLeft, SslPolicyErrors errors, SslStream? stream = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var server = new CertificateRequest("CN=silo", key, HashAlgorithmName.SHA256)
-            .Create(signer, s_now.AddDays(-2), s_now.AddDays(daysLeft), [1]);
-        return TrustedAuthorities.In(_file).RemoteCertificateValidationCallback!(this, server, null, errors);
+        var request = new CertificateRequest("CN=silo", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Parse("10.0.0.1"));
+        request.CertificateExtensions.Add(names.Build());
+        using var server = request.Create(signer, s_now.AddDays(-2), s_now.AddDays(daysLeft), [1]);
+        var accepts = TrustedAuthorities.In(_file).RemoteCertificateValidationCallback!;
+        return accepts(stream ?? (object)this, server, null, errors);
     }
 }

@@ -56,6 +56,7 @@ public sealed class ClientArchiveTests : IAsyncLifetime
             Assert.Contains("'a cat?.png' as 'a cat%3F.png'", await Lepton("download last -o got"));
             var files = Directory.GetFiles(_machine.PathOf("My Projekt ü/got"), "*", SearchOption.AllDirectories);
             Assert.Equal(["1\n", "2\n", "3\n"], files.Select(File.ReadAllText).Order());
+            await SignInOverHttps();
         }
         finally
         {
@@ -66,9 +67,38 @@ public sealed class ClientArchiveTests : IAsyncLifetime
     private static async Task<string> Archive(string platform) =>
         Directory.GetFiles(await ReleaseFiles.Folder(), $"lepton-*-{platform}-cli.*").Single();
 
-    private Task<string> Lepton(string arguments) => _machine.Run($"""
+    private async Task SignInOverHttps()
+    {
+        await using var region = new BareMachine();
+        var address = $"https://127.0.0.1:{region.Port + 3}/";
+        await File.WriteAllTextAsync(region.PathOf("region.yaml"), $$"""
+            region: eu-west
+            dataFolder: data
+            siloPort: {{region.Port + 1}}
+            https: {listen: "127.0.0.1:{{region.Port + 3}}"}
+            signIn: {required: true}
+            fleet:
+              - region: eu-west
+                http: http://127.0.0.1:{{region.Port}}/
+                gateway: 127.0.0.1:{{region.Port + 2}}
+                https: {{address}}
+            """);
+        await region.Install();
+        region.Start("exec lepton region start region.yaml");
+        await region.Run($"curl -fs --retry 120 --retry-delay 1 --retry-all-errors 127.0.0.1:{region.Port}/readyz");
+        await region.Run("lepton key create --role submitter --name ada --data data >key");
+        var login = $"login --server {address} <'{region.PathOf("key")}'";
+
+        Assert.Contains("no secure connection", await Lepton(login, exit: 7));
+        Assert.Contains("as ada", await Lepton(login, region.PathOf("data/identity/authority.pem")));
+    }
+
+    private Task<string> Lepton(string arguments, string authority = "", int exit = 0) => _machine.Run(
+        $"""
         {Windows}
-        cd My*; said=$({Wine} ../client/*/lepton.exe {arguments} </dev/null 2>&1) && code=0 || code=$?
+        export SSL_CERT_FILE='{authority}'
+        cd My*; said=$({Wine} ../client/*/lepton.exe </dev/null {arguments} 2>&1) && code=0 || code=$?
         printf '%s\n' "$said"; exit $code
-        """);
+        """,
+        exit);
 }
