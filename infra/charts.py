@@ -156,24 +156,24 @@ def completion_chart() -> str:
 
 
 def regions_chart() -> str:
-    policies = ["shortest", "elastic"]
-    cases = read_table("docs/completion-times.md", ["case", *policies])
-    highest = max(number(case[policy]) for case in cases for policy in policies)
+    suites = ["sia-saturn", "sia-philly"]
+    cases = read_table("docs/completion-times.md", ["case", *suites])
+    highest = max(number(case[suite]) for case in cases for suite in suites)
     chart = Chart(
         "The price of three regions",
-        "Mean job completion time, divided by that of the same GPUs in one region. Lower is better.",
+        "Mean job completion time, divided by that of the same GPUs and queue order in one region. Lower is better.",
         range(math.ceil(highest + 0.1) + 1), "x",
     )
     colours = [LEPTON, MUTED]
-    chart.legend("gangs of a fixed size", colours[0])
-    chart.legend("elastic gangs", colours[1])
+    chart.legend("Saturn trace", colours[0])
+    chart.legend("Philly trace", colours[1])
     for case in cases:
         chart.y += 8
-        for label, policy, colour in zip([case["case"], ""], policies, colours, strict=True):
+        for label, suite, colour in zip([case["case"], ""], suites, colours, strict=True):
             chart.row(label)
-            chart.bar(case[policy], colour)
+            chart.bar(case[suite], colour)
     return chart.svg([
-        "Simulated with order: shortestFirst. Rebalancing is automatic, except where the label names another mode.",
+        "Simulated, with the training data in every region. The queue order is fifo, unless the label names another.",
         "Traces: Sia (Jayaram Subramanya et al., SOSP 2023).",
     ])
 
