@@ -8,10 +8,10 @@ from pathlib import Path
 import policy
 import torch
 
-STEPS, EPISODES, DISCOUNT = 120, 12, 0.98
+STEPS, EPISODES, DISCOUNT, LEARNING_RATE = 120, 12, 0.98, 0.02
 SAVED = Path("out/learner.pt")
 net = policy.network()
-optimizer = torch.optim.Adam(net.parameters(), lr=0.02)
+optimizer = torch.optim.Adam(net.parameters(), lr=LEARNING_RATE)
 episodes: list[torch.Tensor] = []
 
 
@@ -46,6 +46,8 @@ with HTTPServer((policy.HOST, policy.PORT), Exchange) as server:
         episodes.clear()
         while len(episodes) < EPISODES:
             server.handle_request()
+        # The learning rate decays, so that a late update cannot ruin a good policy.
+        optimizer.param_groups[0]["lr"] = LEARNING_RATE * (1 - step / STEPS)
         learn()
         length = sum(map(len, episodes)) / EPISODES
         with open(os.environ["LEPTON_METRICS_FILE"], "a") as metrics:
