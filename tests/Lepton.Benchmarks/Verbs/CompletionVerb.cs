@@ -76,6 +76,8 @@ internal static class CompletionVerb
             throw new UsageException("--skew, --mode and --loose-limits need --regions.");
         }
 
+        var hasPlans = modes == s_modes ? !parse.GetValue(s_inputs) : modes.Contains("automatic");
+        if (parse.GetValue(s_loose) && !hasPlans) throw new UsageException("--loose-limits needs --mode automatic.");
         if (regions == 1 && parse.GetValue(s_inputs)) throw new UsageException("--inputs needs --regions.");
         var (policies, suites) = (Chosen(parse, s_policy, TraceReplay.Policies), ReadSuites(parse));
         var starts = parse.GetValue(s_starts) is { } path ? new StartsFile(path) : null;
