@@ -195,6 +195,7 @@ internal sealed class SharePlan
             Stage.Victims when at.Free > 0 && HasCapacity(at) => false,
             _ => _victims.TakeOnNodes() && HasCapacity(at),
         };
+        var onNodes = _victims.Chosen.Count;
         var fits = hasNodes && Reservations.Beside(
             waiter,
             at,
@@ -205,6 +206,13 @@ internal sealed class SharePlan
                 _ => Use.Lacking(waiter, at).Count == 0,
             },
             toPreempt: stage is not (Stage.Free or Stage.Rented));
+        if (fits && Reservations.All.Count > 0 && _victims.StopsForUnusedQuota(onNodes))
+        {
+            // Its region sees only that the share is gone, and would stop that victim by itself.
+            Awaited.Add(waiter.Request.First.Job);
+            fits = false;
+        }
+
         if (!fits) _victims.Undo();
         return fits;
     }

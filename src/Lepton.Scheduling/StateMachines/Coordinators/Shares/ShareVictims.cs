@@ -92,20 +92,16 @@ internal sealed class ShareVictims(ShareWorld world, PlannedUse use)
 
         for (var i = Chosen.Count - 1; i >= first && lack == 0; i--)
         {
-            var (holder, task) = Chosen[i];
-            Spare(i);
-            if (Lack() > 0 || !Chosen.Skip(first).All(one => MayStop(one.Holder))) Take(holder, task, i);
+            if (CouldSpare(i, first)) Spare(i);
         }
 
         return lack == 0;
-
-        double Lack() => use.Lacking(waiter, at).Sum(one => one.Part);
-
-        // Only a region preempts for fair share, because only it knows what its victims' queues would start next.
-        bool MayStop(Holder holder) =>
-            holder.Queue == waiter.Queue || holder.Use.State == ShareUseState.Surplus
-            || Reclaim.OwnsAgainst(holder.Queue);
     }
+
+    /// <summary>Whether running work from this index on was chosen only for quota that is reserved.</summary>
+    /// <remarks>It is asked while no reservation counts as used.</remarks>
+    public bool StopsForUnusedQuota(int first) => Enumerable.Range(first, Chosen.Count - first)
+        .Any(i => Chosen[i].Holder.Use.State > ShareUseState.Held && CouldSpare(i, first));
 
     /// <summary>The chosen victims stay out of the planned use.</summary>
     public void Confirm()
@@ -122,6 +118,21 @@ internal sealed class ShareVictims(ShareWorld world, PlannedUse use)
     /// <summary>Whether a holder's queue borrows in the fleet, and is above its own quota in its region.</summary>
     public bool Borrows(Holder holder, Waiter waiter) => ExceedsFloor(holder) && world.Kinds.Any(
         kind => holder.Amounts[kind] > 0 && world.Desk.Quotas.Borrows(holder.Queue, kind, waiter.Queue));
+
+    private double Lack() => use.Lacking(_tried.Waiter, _tried.At).Sum(one => one.Part);
+
+    /// <summary>Only a region preempts for fair share: only it knows what its victims' queues start next.</summary>
+    private bool MayStop(Holder holder) => holder.Queue == _tried.Waiter.Queue
+        || holder.Use.State == ShareUseState.Surplus || Reclaim.OwnsAgainst(holder.Queue);
+
+    private bool CouldSpare(int index, int first)
+    {
+        var (holder, task) = Chosen[index];
+        Spare(index);
+        var could = Lack() == 0 && Chosen.Skip(first).All(one => MayStop(one.Holder));
+        Take(holder, task, index);
+        return could;
+    }
 
     private static RunningTask AsVictim(Holder holder) => new()
     {
