@@ -19,35 +19,6 @@ using Orleans.Runtime;
 
 namespace Lepton.Grains;
 
-/// <summary>What every machine grain needs from its silo.</summary>
-public sealed record GrainSetup(
-    IRegionStore Store,
-    IRegionGateway Gateway,
-    RegionSettings Settings,
-    TimeProvider Clock,
-    ILogger<MachineGrain> Log,
-    EventRecorder? Events = null,
-    LiveSettings? Live = null)
-{
-    /// <summary>The settings that count now; <see cref="Settings"/> are those of the start.</summary>
-    internal RegionSettings Now => Live?.Now ?? Settings;
-
-    internal RestingRows Resting { get; init; } = new();
-
-    internal LiveBacklog Backlog { get; init; } = new();
-
-    internal MirrorGates Gates { get; } = new();
-
-    internal SendWindows Windows { get; } = new();
-
-    internal MessageMeter Meter { get; } = new(Clock);
-
-    internal MessageRecorder Recorder { get; } = new(Clock);
-
-    /// <summary>Is built at its first use, because some of these services need this setup themselves.</summary>
-    internal Lazy<HostServices> Host { get; init; } = new(new HostServices());
-}
-
 /// <summary>
 /// The one shell of all grains: enqueue, pump, one write, then replies and messages. It holds no decision: those are in the state machine.
 /// </summary>
@@ -63,7 +34,6 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     /// <summary>Timers of Orleans take no more than 49 days, and a job may begin in a year.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(1);
 
-    private readonly Dictionary<CallId, (TaskCompletionSource<Reply> Completion, Arrival Arrival)> _calls = [];
     private MachineShell? _shell;
     private GrainSetup? _setup;
     private BuddyDoor? _door;
@@ -96,6 +66,8 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         && Enum.TryParse<ActorKind>(name.AsSpan(..^nameof(Grain).Length), out var kind)
             ? new(setup.Settings.Region, kind, this.GetPrimaryKeyString())
             : null;
+
+    private OpenCalls Calls => field ??= new(Place, setup);
 
     /// <summary>The machine of this activation; null before it has one.</summary>
     protected IStateMachine? Machine => _shell?.Machine;
@@ -151,33 +123,19 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
     private Task<Reply> Take(Message message)
     {
-        var arrival = new Arrival(message.GetType(), MessageSender.Take(), setup.Clock.GetTimestamp());
+        var arrival = Calls.Arrive(message);
         if (_dead is not null && (_door is not null || _shell is null)) DeactivateOnIdle();
-        if (_dead is not null || _shell is null)
-        {
-            return Task.FromResult(Noted(arrival, _dead ?? new Unanswered("not activated")));
-        }
-
+        if (_dead is not null) return Calls.AnswerNow(arrival, _dead);
+        if (_shell is null) return Calls.AnswerNow(arrival, new Unanswered("not activated"));
         _wasCalled = true;
         FollowSettings(_shell);
         if (!_shell.Receive(message, out var call))
         {
-            return Task.FromResult(Noted(arrival, new Busy(Setup.Settings.ResendFirst)));
+            return Calls.AnswerNow(arrival, new Busy(Setup.Settings.ResendFirst));
         }
 
-        var completion = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _calls.Add(call, (completion, arrival));
+        var reply = Calls.Open(call, arrival);
         Kick();
-        return completion.Task;
-    }
-
-    private Reply Noted(Arrival arrival, Reply reply)
-    {
-        if (Place is not { } place) return reply;
-        var now = setup.Clock.GetTimestamp();
-        var duration = setup.Clock.GetElapsedTime(arrival.At, now);
-        setup.Meter.Count(place.Kind, arrival.Kind, reply, duration, now);
-        setup.Recorder.Note(place, arrival.Kind, arrival.Sender, reply, duration);
         return reply;
     }
 
@@ -395,11 +353,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
         var release = shell.Commit(etag, Now());
         Committed();
-        foreach (var (call, reply) in release.Replies)
-        {
-            if (_calls.Remove(call, out var open)) open.Completion.SetResult(Noted(open.Arrival, reply));
-        }
-
+        foreach (var (call, reply) in release.Replies) Calls.Answer(call, reply);
         foreach (var send in release.Sends) BackgroundTask.Observe(Deliver(shell, send));
         foreach (var told in release.Told) Setup.Events?.Written(told, true);
         if (release.HintAgent) Hint();
@@ -501,7 +455,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     {
         var wake = _shell!.NextWake;
         if (wake != _armedFor) Arm(wake);
-        var keep = _shell.Unanswered > 0 || wake is not null || _calls.Count > 0;
+        var keep = _shell.Unanswered > 0 || wake is not null || Calls.Count > 0;
 
         // The call that caused the activation must not find it gone.
         if (!keep && _wasCalled && LeavesAtRest) DeactivateOnIdle();
@@ -531,10 +485,6 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         if (_dead is null) Died();
         _dead ??= reply ?? new Unanswered($"{_shell?.Machine.Self}: {why}");
         _timer?.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        foreach (var (completion, arrival) in _calls.Values) completion.TrySetResult(Noted(arrival, _dead));
-        _calls.Clear();
+        Calls.AnswerAll(_dead);
     }
-
-    /// <param name="At">A timestamp of the clock.</param>
-    private readonly record struct Arrival(Type Kind, string? Sender, long At);
 }

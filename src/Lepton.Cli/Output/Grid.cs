@@ -34,7 +34,11 @@ internal sealed class Grid(params string[] columns)
         var all = users.ToList();
         if (!all.Exists(Words.IsUser)) return this;
         var at = Array.IndexOf(columns, "NAME") + 1;
-        var grid = new Grid([.. columns[..at], "USER", .. columns[at..]]) { Spare = [.. Spare, "USER"], Titles = Titles };
+        var grid = new Grid([.. columns[..at], "USER", .. columns[at..]])
+        {
+            Spare = [.. Spare, "USER"],
+            Titles = Titles,
+        };
         foreach (var (row, user) in _rows.Zip(all)) grid.Add([.. row[..at], user, .. row[at..]]);
         return grid;
     }

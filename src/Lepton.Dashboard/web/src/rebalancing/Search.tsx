@@ -11,7 +11,8 @@ export const tried = (search: Search) => count(sum(search.tried));
 export const accepted = (search: Search) =>
   `${figure(Math.round((1000 * sum(search.accepted)) / Math.max(1, sum(search.tried))) / 10)} %`;
 
-const time = (seconds: number) => (Math.abs(seconds) < 10 ? `${figure(seconds).replace("-", "−")}s` : signed(seconds));
+const time = (seconds: number) =>
+  Math.abs(seconds) < 10 ? `${figure(seconds).replace("-", "−")}s` : signed(seconds);
 
 /** The course of one annealing pass over its steps. */
 export function SearchCharts({ search }: { search: Search }) {
