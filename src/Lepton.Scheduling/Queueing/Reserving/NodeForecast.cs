@@ -40,6 +40,9 @@ internal sealed class NodeForecast
         ExactUntil = Steps + ExactSteps;
     }
 
+    /// <summary>The forecast of one node with this profile.</summary>
+    public NodeForecast(CapacityProfile only, long now) => (_nodes, _now, ExactUntil) = ([only], now, ExactSteps);
+
     /// <summary>A measure of the work done so far.</summary>
     public long Steps { get; private set; }
 

@@ -35,6 +35,39 @@ public sealed class StartEstimateTests
             start => Assert.InRange(Hours(region, start!.Expected), expected * 0.98, expected * 1.02));
     }
 
+    [Theory]
+    [InlineData(6, 1)]
+    [InlineData(1, 100_000)]
+    public void Work_beyond_a_quota_starts_when_the_work_ahead_has_left_it(int jobs, int tasks)
+    {
+        QueueSettings two = new() { Name = "default", Quotas = [new("cpu", 8000)] };
+        var region = new SteadyRegion(s_alone with { Queues = [two] }, 5);
+        for (var job = 0; job < jobs; job++) region.Submit($"ahead{job}", Limited(1), tasks);
+        var expected = jobs * tasks / 2.0;
+
+        var dryRun = DryRun(region, Limited(1));
+        var last = region.Submit("last", Limited(1));
+
+        Assert.All(
+            [dryRun, region.Harness.Explain(last).Start, Listed(region, last)],
+            start => Assert.InRange(Hours(region, start!.Expected), expected * 0.98, expected * 1.02));
+    }
+
+    [Fact]
+    public void Lent_quota_that_is_never_reclaimed_is_free_when_the_borrower_ends()
+    {
+        var own = new QueueSettings
+        {
+            Name = "default", Parent = "lab", Quotas = [new("cpu", 4000)], Reclaim = ReclaimPolicy.Never,
+        };
+        var settings = s_alone with { Queues = [new() { Name = "lab" }, own, own with { Name = "other" }] };
+        var region = new SteadyRegion(settings, 5);
+        region.Submit("long", Limited(9), queue: "other");
+        region.Submit("short", Limited(3), queue: "other");
+
+        Assert.Equal(3, Hours(region, Listed(region, region.Submit("waits", Limited(1)))!.Expected), 2);
+    }
+
     [Fact]
     public void Work_behind_and_work_that_is_not_due_do_not_count()
     {

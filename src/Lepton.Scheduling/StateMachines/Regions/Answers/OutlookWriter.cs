@@ -202,7 +202,10 @@ internal sealed class OutlookWriter(
 
         var learned = _runTimes.Predict(workload.Key, now.At);
         StartEstimate? start = null;
-        if (!never && verdict.Reason is not (PendingReason.QuotaExceeded or PendingReason.BudgetExhausted))
+        var isBlocked = verdict.Reason == PendingReason.BudgetExhausted
+            || (verdict.Reason == PendingReason.QuotaExceeded
+                && (position.Place is null || _state.Admission.IsClosedTo(shape)));
+        if (!never && !isBlocked)
         {
             // The check of a submit only compares regions, and must stay cheap.
             var (nobody, bound) = (new TaskId(_state.Nobody, 0), RunTimes.BoundOf(template, learned));

@@ -12,11 +12,12 @@ internal readonly record struct ForecastStarts(WaitingWork Work, long First, lon
 
 /// <summary>One forecast: it plays the queues in their orders, until it has reached the lines asked about.</summary>
 /// <remarks>
-/// The queue that has had the least for its weight goes next. Work that is held, or has no quota now, is left out. In
-/// a long queue, one line stands for its neighbours. Cost: O(waiting jobs + running tasks), and the bounded search of
-/// <see cref="NodeForecast"/>.
+/// The queue that has had the least for its weight goes next. Work is left out if it is held, or waits for quota that
+/// is reclaimed, reserved or in another region. In a long queue, one line stands for its neighbours. Cost: O(waiting
+/// jobs + running tasks), and the bounded search of <see cref="NodeForecast"/>.
 /// </remarks>
-internal sealed class QueueForecast(IAnswersView state, RegionSearches searches, NodeForecast nodes, Moment now)
+internal sealed class QueueForecast(
+    IAnswersView state, RegionSearches searches, NodeForecast nodes, QuotaForecast quotas, Moment now)
 {
     private const long Never = CapacityProfile.Never;
 
@@ -130,19 +131,26 @@ internal sealed class QueueForecast(IAnswersView state, RegionSearches searches,
         var bound = Math.Max(duration, work.Bound);
         for (var placed = 0; placed < places;)
         {
-            var (first, last, batch) = (Never, Never, nodes.IsExact ? 1 : Math.Clamp(placed, 1, places - placed));
-            if (nodes.IsExact)
+            var isExact = nodes.IsExact && quotas.IsExact(need, queue);
+            var (first, last, batch) = (Never, Never, isExact ? 1 : Math.Clamp(placed, 1, places - placed));
+            if (isExact)
             {
                 foreach (var model in needs)
                 {
-                    if (nodes.Earliest(model, from, bound) is var at && at < first) (first, need) = (at, model);
+                    if (Earliest(model, queue, from, bound) is var at && at < first) (first, need) = (at, model);
                 }
 
-                if (first != Never) nodes.Take(need, last = from = first, bound, duration);
+                if (first != Never)
+                {
+                    nodes.Take(need, last = from = first, bound, duration);
+                    quotas.Take(need, queue, first, bound, duration);
+                }
             }
             else
             {
-                (first, last) = nodes.Append(need, batch, duration);
+                var byNodes = nodes.Append(need, batch, duration);
+                var byQuota = quotas.Append(need, queue, batch, duration);
+                (first, last) = (Math.Max(byNodes.First, byQuota.First), Math.Max(byNodes.Last, byQuota.Last));
             }
 
             if (placed == 0) starts[^1] = starts[^1] with { First = Math.Min(work.By, Math.Max(from, first)) };
@@ -155,24 +163,40 @@ internal sealed class QueueForecast(IAnswersView state, RegionSearches searches,
         }
     }
 
+    /// <summary>The first time at which both nodes and quota are free, or a near one once steps run out.</summary>
+    private long Earliest(NodeNeed need, int queue, long from, long bound)
+    {
+        for (var at = quotas.NotBefore(need, queue, from, bound); ;)
+        {
+            var onNodes = nodes.Earliest(need, at, bound);
+            at = quotas.NotBefore(need, queue, onNodes, bound);
+            if (at == onNodes || !nodes.IsExact) return at;
+        }
+    }
+
     /// <summary>One need for each model that the work may get.</summary>
     private NodeNeed[] NeedsOf(WaitingWork work, int queue)
     {
         if (_needs.TryGetValue((work.Shape, queue, work.Members), out var known)) return known;
-        return _needs[(work.Shape, queue, work.Members)] = !work.Shape.Allows(state.Self) ? [] :
+        if (!work.Shape.Allows(state.Self)) return [];
+        var admitted = searches.Models.Admitted(work.Shape, queue, work.Members, now);
+        var models = admitted.Length > 0 ? admitted : searches.Models.Awaited(work.Shape, queue, work.Members, now);
+        return _needs[(work.Shape, queue, work.Members)] =
         [
-            .. from model in searches.Models.Admitted(work.Shape, queue, work.Members, now)
+            .. from model in models
                let amounts = state.QueueUsage.AmountsOf(model)
                let fitting = state.Ledger.Nodes
                    .Where(node => !searches.Standby.IsOnStandby(node.Number) && NodeFit.CouldEverFit(model, node))
                    .ToList()
                where fitting.Count > 0
-               select new NodeNeed(
+               let need = new NodeNeed(
                    amounts,
                    work.Members,
                    [.. fitting.Select(node => node.Number)],
                    (int)Math.Clamp(fitting.Max(node => NodeFit.MostOn(model, node)), 1, int.MaxValue),
-                   Enumerable.Range(0, amounts.Length).MaxBy(kind => ShareOf(amounts, kind))),
+                   Enumerable.Range(0, amounts.Length).MaxBy(kind => ShareOf(amounts, kind)))
+               where admitted.Length > 0 || quotas.AwaitsEnds(need, queue)
+               select need,
         ];
     }
 

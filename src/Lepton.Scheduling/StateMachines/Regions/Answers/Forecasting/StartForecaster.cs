@@ -118,8 +118,10 @@ internal sealed class StartForecaster(IAnswersView state, RegionSearches searche
         var learned = new Dictionary<RunTimeKey, RunTimeEstimate?>();
         searches.Times.KnownBound = RunOf;
         var nodes = new NodeForecast(searches.Times, state.QueueUsage.Kinds.Count, now.At.Ticks);
+        var quotas = new QuotaForecast(
+            state.QueueUsage.Quotas, state.Placed.Values, one => searches.Times.EndOf(one, now.At.Ticks), now.At.Ticks);
         searches.Times.KnownBound = null;
-        var found = new QueueForecast(state, searches, nodes, now).Run(asked);
+        var found = new QueueForecast(state, searches, nodes, quotas, now).Run(asked);
         _steps += nodes.Steps;
         return found;
 
