@@ -27,6 +27,7 @@ public sealed class TwinTests
     [InlineData(1400391)]   // A gang needed more than its region's share, so no nodes were reserved for it.
     [InlineData(1400730)]   // The plan chose a victim for quota that was only reserved.
     [InlineData(1400531)]   // A region stopped a victim for a share that had left for a reservation.
+    [InlineData(1402683)]   // Preemptible work took the quota of a task that waited for its firm share.
     public void A_fleet_that_once_broke_a_rule_is_clean(int seed) =>
         Assert.Empty(TwinSimulation.Run(TwinDraw.Of(seed).Fleet(), seed).Violations);
 

@@ -229,10 +229,16 @@ internal sealed class SharePlan
         foreach (var (pool, node, kind) in Use.PoolsOf(waiter.Queue, at.Amounts, waiter.Request.IsFirm))
         {
             if (Use.Need(pool, node, kind, at.Region) <= Math.Max(0, pool.Amounts[at.Region])) continue;
-            var before = Use.HeldBy(at.Region, node, kind, pool.Key.IsFirm) - at.Amounts[kind];
             start.LacksShares = true;
             Awaited.Add(waiter.Request.First.Job);
-            Awaiting.TryAdd((at.Region, pool.Key with { Role = ShareRole.Ceiling }), before);
+            Await(pool.Key.IsFirm);
+
+            // Preemptible work of the queue needs no firm share, and would take the start's other quota meanwhile.
+            if (pool.Key.IsFirm && node == waiter.Queue) Await(isFirm: false);
+
+            void Await(bool isFirm) => Awaiting.TryAdd(
+                (at.Region, pool.Key with { Role = ShareRole.Ceiling, IsFirm = isFirm }),
+                Use.HeldBy(at.Region, node, kind, isFirm) - at.Amounts[kind]);
         }
 
         // The victims on the task's own nodes stop at the same time, so that it waits for only one grace period.
