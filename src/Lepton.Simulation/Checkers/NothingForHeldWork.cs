@@ -27,7 +27,10 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
         switch (happened)
         {
             case MessageArrived { Message: SubmitJob submit }:
-                _jobs[submit.Job] = submit.Spec;
+                _jobs.TryAdd(submit.Job, submit.Spec);
+                break;
+            case MessageAnswered { Message: SubmitJob submit, Reply: JobAccepted }:
+                _jobs[submit.Job] = submit.Spec;        // Another spec with the same idempotency key is refused.
                 break;
             case RowWritten { After.Value.Row: JobRow { Spec.Revision: > 0 } job }:
                 _movedTo.Add((job.Job, job.Spec.Queue));

@@ -84,9 +84,10 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
         if (before.Definition.Version.IsNewerThan(service.Version)) Broken(region, service, "has gone back");
         var stopped = after.Replicas.Where(r => r is { IsStopping: true, IsReady: true }).Select(r => r.Job).ToList();
         var served = before.Replicas.Where(replica => replica.IsReady && !replica.IsStopping).ToList();
-        // A replica that has ceased to be ready in the same write is no fault of the update.
+        // A replica that has ceased to be ready in the same write is no fault of the update, also if it has recovered.
         var isGivenUp = served.Exists(old => old.Revision != after.Revision && after.Replicas.Any(
-            now => now.Job == old.Job && now is { IsStopping: true, IsReady: true, LeavesSince: null }));
+            now => (now.Job, now.ReadySince) == (old.Job, old.ReadySince)
+                && now is { IsStopping: true, IsReady: true, LeavesSince: null }));
         var ceased = after.Replicas.Where(now => now.UnreadySince is not null
             && !before.Replicas.Any(old => old.Job == now.Job && old.UnreadySince == now.UnreadySince));
         var left = served.Concat(ceased).Concat(after.Replicas.Where(replica => replica.IsReady))

@@ -79,12 +79,22 @@ internal sealed class RegionFiles(RegionConfiguration configuration, Silo silo) 
     {
         if (record.State != Record.State)
         {
-            _inForce = new(configuration, _inForce.Applied, record);
+            _inForce = new(configuration, AppliedUpTo(record.Head?.Number ?? 0), record);
             Tell();
         }
 
         return (_inForce.Deviations, _inForce.Own);
     }
+
+    /// <summary>A restore that loses a version also loses what was applied over it, as in a silo.</summary>
+    private AppliedRow AppliedUpTo(long version) => _inForce.Applied with
+    {
+        Sections =
+        [
+            .. _inForce.Applied.Sections
+                .Select(one => one.OverVersion > version ? one with { Applied = null, OverVersion = null } : one),
+        ],
+    };
 
     /// <summary>The fleet has only the first regions of the file.</summary>
     public void Admit(int regions)
