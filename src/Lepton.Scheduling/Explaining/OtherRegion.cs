@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Renting;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 
@@ -13,7 +14,8 @@ internal static class OtherRegion
         TaskShape shape, Peer peer, PeerBook peers, DateTimeOffset now, string? queue = null, int members = 1)
     {
         var verdict = shape.RolesOf(members).Select(role => OfRole(role, peer, peers, now)).MaxBy(Explainer.TierOf)!;
-        if (shape.Differ(members) && !verdict.IsLasting && peer.Pools is null && HasNodes(peer, peers, now)
+        if (shape.Differ(members) && !verdict.IsLasting && HasNodes(peer, peers, now)
+            && !shape.RolesOf(members).Any(role => PeerPools.CouldHold(peer, role.Shape))
             && !PeerBook.CouldHoldRoles(peer.Summary!, shape, members))
         {
             verdict = new(

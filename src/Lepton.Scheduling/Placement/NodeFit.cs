@@ -16,7 +16,7 @@ internal static class NodeFit
         node.Total.Fits(shape.Demand.Capacity) && (!shape.NeedsDevices || DeviceFit.CouldEverFit(shape, node));
 
     /// <summary>How many such tasks a node could run at once when it is empty. Of several ways to fill a need for devices the one that allows most counts.</summary>
-    public static long MostOn(TaskShape shape, NodeEntry node)
+    public static long MostOn(TaskShape shape, NodeEntry node, bool withOccupied = true)
     {
         var asked = shape.Demand.Capacity;
         var most = Math.Min(Times(node.Total.MilliCpu, asked.MilliCpu), Times(node.Total.MemoryBytes, asked.MemoryBytes));
@@ -28,7 +28,8 @@ internal static class NodeFit
             foreach (var group in node.Devices.Groups)
             {
                 if (group.Misfit(way.Ask) != DeviceMisfit.None) continue;
-                milli += DeviceAsk.Whole * group.LargeEnoughFor(way.Ask);
+                var occupied = withOccupied ? 0 : group.Devices.Count(device => device.IsOccupied);
+                milli += DeviceAsk.Whole * Math.Max(0, group.LargeEnoughFor(way.Ask) - occupied);
             }
 
             devices = Math.Max(devices, Times(milli, (long)way.Ask.Count * way.Ask.ShareMilli));

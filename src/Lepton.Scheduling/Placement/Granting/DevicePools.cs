@@ -59,7 +59,13 @@ internal static class DevicePools
             Driver = spec.DriverVersion is { } driver && (pool.Driver is null || DottedVersion.IsAtLeast(driver, pool.Driver)) ? driver : pool.Driver,
             Isolation = pool.Isolation | spec.Isolation,
         };
-        if (node.Phase != NodePhase.Ready || (node.IsReserved && !heldIsFree)) return pool;
+        if (node.Phase != NodePhase.Ready) return pool;
+        if (node.Devices.HasForeignUse && pool.Occupied is null)
+        {
+            pool = pool with { Occupied = group.Devices.FirstOrDefault(one => one.IsOccupied)?.ForeignWords(node) };
+        }
+
+        if (node.IsReserved && !heldIsFree) return pool;
         var (whole, milli, share, kept) = (0, 0L, 0, 0);
         foreach (var device in group.Devices)
         {
@@ -69,7 +75,6 @@ internal static class DevicePools
                 continue;
             }
 
-            if (device.IsOccupied && pool.Occupied is null) pool = pool with { Occupied = device.ForeignWords(node) };
             if (device.IsFreeWhole) whole++;
             milli += device.FreeMilli;
             if (!group.Looks.IsWholeOnly) share = Math.Max(share, device.FreeMilli);

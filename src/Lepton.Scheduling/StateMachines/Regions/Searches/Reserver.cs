@@ -100,7 +100,8 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
 
         var keepers = _conflicts.KeptFrom(shape, asker, CapacityProfile.Never, now);
         if (_calendar.TryGet(asker.Task, out var reserved)
-            && (_times.IsBlockedForGood(reserved) || _conflicts.IsUsedUp(shape, asker.Task, reserved, now)
+            && (_times.IsBlockedForGood(reserved) || NeedsOccupied(reserved, shape)
+                || _conflicts.IsUsedUp(shape, asker.Task, reserved, now)
                 || (!ReferenceEquals(shape, asked) && IsUnfit(reserved, shape))))
         {
             yield return Nomination.ToRelease(asker.Task);
@@ -130,7 +131,7 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
                 _conflicts.LimitsBeside(shape, asker.Task, now));
             var found = _calendar.Find(
                 amounts, duration, now.At.Ticks, _times, MayUse, asker.Members, limits, PackWith(limits));
-            if (found is not null && !PassesOverdue(found, asker))
+            if (found is not null && !NeedsOccupied(found, shape) && !PassesOverdue(found, asker))
             {
                 yield return new(new Reservation(asker.Task, ReservationKind.Reservation, found));
             }
@@ -229,6 +230,13 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
                 ? own.Start
                 : When(model, asker.Task, asker.Members, asker.Bound, now) ?? long.MaxValue,
             model != present))!;
+
+    /// <summary>Whether a reservation could begin only on a device that another program occupies.</summary>
+    /// <remarks>The calendar only counts devices, so it takes two MIG instances for a whole one.</remarks>
+    private bool NeedsOccupied(NodeReservation reservation, TaskShape shape) =>
+        !reservation.IsActive && !shape.HasRoles && reservation.Pieces.Any(piece =>
+            _ledger.Nodes[piece.Node] is { Devices.HasForeignUse: true } node
+            && reservation.CountOn(piece.Node) > NodeFit.MostOn(shape, node, withOccupied: false));
 
     /// <summary>A reservation is of no use once the queue has no quota for its model.</summary>
     private bool IsUnfit(NodeReservation reserved, TaskShape admitted) =>
