@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 
 namespace Lepton.Cloud;
@@ -13,6 +14,11 @@ internal interface IMachineProvider
 
     /// <summary>Answers <see cref="MachineList"/> only with a whole list, else <see cref="ProviderAnswer"/>.</summary>
     Task<Reply> List(PoolScope scope, CancellationToken cancel);
+
+    /// <summary>For a provider whose list holds no prices. The default array says that there is no news.</summary>
+    Task<ImmutableArray<SpotPrice>> SpotPrices(
+        IReadOnlyList<string> types, DateTimeOffset now, CancellationToken cancel) =>
+        Task.FromResult(default(ImmutableArray<SpotPrice>));
 
     /// <summary>A machine that does not exist counts as ended.</summary>
     Task<ProviderAnswer> Terminate(PoolScope scope, string name, CancellationToken cancel);

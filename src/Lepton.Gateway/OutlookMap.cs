@@ -1,3 +1,4 @@
+using Lepton.Client.Costs;
 using Lepton.Client.Wire;
 using Lepton.Model;
 
@@ -22,6 +23,7 @@ internal static class OutlookMap
             RefusedFor = outlooks.RefusedFor ?? refusedFor,
             Groups = [.. groups],
             EvaluatedAt = now,
+            Quote = QuoteMap.Of(spec.Quote),
         };
     }
 

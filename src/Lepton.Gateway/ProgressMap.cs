@@ -102,6 +102,7 @@ internal static class ProgressMap
                     found[some[index]] = new(Of(view), placed, !live.Placements.IsDefault && placed is null)
                     {
                         Start = live.Starts.IsDefault ? null : live.Starts[index],
+                        Deadline = live.Deadline,
                     };
                 }
             }
@@ -119,4 +120,7 @@ internal static class ProgressMap
 internal sealed record LiveJob(WorkProgress? Progress, JobPlacement? Placement = null, bool IsWaiting = false)
 {
     public StartEstimate? Start { get; init; }
+
+    /// <summary>A region tells it only when it is asked about one job.</summary>
+    public DeadlineView? Deadline { get; init; }
 }

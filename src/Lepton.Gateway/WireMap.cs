@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Client.Metrics;
+using Lepton.Client.Costs;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -84,6 +85,7 @@ internal static class WireMap
         Queue = j.Spec.Queue,
         Team = j.Spec.Tenant.Value,
         Labels = j.Spec.Labels,
+        Quote = QuoteMap.Of(j),
         Groups =
         [
             .. j.Groups.Join(j.Spec.Groups, g => g.Name, spec => spec.Name, (g, spec) => new JobGroup

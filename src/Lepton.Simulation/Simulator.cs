@@ -109,6 +109,7 @@ internal sealed class Simulator
         new MapResults(world),
         new OneJobPerDueTime(world),
         new HardRules(world),
+        new CheckpointsKeepResidency(world),
         new AbleAgents(world),
         new LeasesHold(world),
         new StaleOrders(world),

@@ -19,6 +19,7 @@ public sealed partial class RegionPartsTests
         ["Planning"] = ["State", "Gates", "Orders", "Searches", "Committing", "Pools"],
         ["Moving"] = ["State", "Gates", "Searches", "Committing"],
         ["Pools"] = ["State", "Gates", "Searches", "Committing"],
+        ["Spot"] = ["State", "Gates", "Committing", "Moving"],
         ["Intake"] = ["State", "Orders", "Searches", "Committing", "Planning"],
         ["Answers"] = ["State", "Gates", "Searches", "Contact", "Planning"],
         ["Balancing"] = ["State", "Searches", "Moving", "Answers"],

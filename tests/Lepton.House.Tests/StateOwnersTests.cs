@@ -29,7 +29,6 @@ public sealed class StateOwnersTests
         ["HostedClaims"] = "ClaimHost",
         ["HostedClaims.StandIns"] = "ClaimExchange",
         ["IClaimView.Auctions"] = "AuctionRules",
-        ["INotesView.SpotWishes"] = "SpotReturns",
         ["INotesView.StalledArrays"] = "ArrayGrowth",
         ["NodeLedger.AddIdle"] = "IdleRegion",
         ["NodeLedger.Apply"] = "NodeChanges",

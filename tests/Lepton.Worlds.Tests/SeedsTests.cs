@@ -28,6 +28,15 @@ public sealed class SeedsTests
         Assert.All(counts, count => Assert.InRange(count, 2, 9));
     }
 
+    [Fact]
+    public void Jobs_that_chase_spot_are_accepted()
+    {
+        var replies = WorldRun.Play(WorldDrawer.Draw(17)).Replies;
+
+        var chasing = replies.Where(reply => $"{reply.Item1.With?["specJson"]?["name"]}" == "chase").ToList();
+        Assert.InRange(chasing.Count(reply => reply.Item2 is null), 4, 6);
+    }
+
     [Fact, IntegrationTier]
     public void Further_worlds_are_clean() =>
         Assert.All(Enumerable.Range(25, 76), seed => Assert.Null(WorldRun.Play(WorldDrawer.Draw(seed)).Finding));

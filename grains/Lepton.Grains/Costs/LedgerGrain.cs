@@ -154,6 +154,21 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         return [.. speeds.OrderByDescending(speed => speed.At).Take(most)];
     }
 
+    public async Task<ImmutableArray<QuotedCost>> Quotes(SpentQuery query, int most)
+    {
+        var (jobs, tally) = (new Dictionary<JobId, QuotedCost>(), await Tally(query));
+        await ForEach(query, (task, job) =>
+        {
+            if (job is not { Phase: JobPhase.Succeeded, Spec.Quote: { } quote, Paid: { } paid }) return;
+            if (job.EndedAt is not { } at || at < query.From || at > query.To || jobs.ContainsKey(task.Task.Job)) return;
+            if (!task.Attempts.OrEmpty().Any(run => tally.Matches(task, job, run))) return;
+            jobs[task.Task.Job] = new(
+                task.Task.Job, job.Spec.Name, at, quote.Expected, quote.Likely, quote.Ceiling, quote.LatestEnd,
+                paid.UsdMicros);
+        });
+        return [.. jobs.Values.OrderByDescending(job => job.EndedAt).Take(most)];
+    }
+
     private bool IsOfStandIn(SpentQuery query) => query.Apart is { } home && home != settings.Region;
 
     private static string NameOf(TaskRow task, JobRow job) => job.Spec.Groups.Length == 1

@@ -63,6 +63,7 @@ internal static class StatusCommand
         if (!context.Print.ForPeople) return ExitCodes.Done;
         await Preemptors.Show(context, task);
         if (task.LastHeardAt is null) await GoodputLines.Append(context, task.Job, task.Index);
+        if (task.LastHeardAt is null) await QuoteWords.Append(context, task.Job);
         return ExitCodes.Done;
     }
 
@@ -87,6 +88,7 @@ internal static class StatusCommand
         if (!context.Print.ForPeople) return ExitCodes.Done;
         if (new SpecSettings(job).Command() is { } command) context.Print.Line($"command: {command}");
         if (job.LastHeardAt is null) await GoodputLines.Append(context, job.Id);
+        QuoteWords.Show(context.Print, job);
         await ShowDurability(context, job);
         JobEndView.Show(context, job);
         return ExitCodes.Done;

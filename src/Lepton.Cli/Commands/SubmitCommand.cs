@@ -91,6 +91,12 @@ internal static class SubmitCommand
 
     private static async Task<int> Report(CommandContext context, Asked asked, SubmitAccepted accepted)
     {
+        if (accepted.Quote is { } quote && context.Print.ForPeople)
+        {
+            context.Print.Note($"quote: {QuoteWords.Amounts(quote)}");
+            context.Print.Note(QuoteWords.Conditions(quote));
+        }
+
         if (!asked.Wait && !asked.Follow)
         {
             context.Print.Data(accepted, LeptonJson.Default.SubmitAccepted, a => [a.Job], a => context.Print.Line(Said(a)));

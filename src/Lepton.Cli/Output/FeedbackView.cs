@@ -18,6 +18,24 @@ internal static class FeedbackView
         print.Line("");
         Part(print, "START TIMES", "start", "tasks wait", starts.Starts, starts.MedianError, starts.Bias, starts.Groups);
         if (feedback.Speeds is { } speeds) Speeds(print, speeds);
+        if (feedback.Quotes is { } quotes) Quotes(print, quotes);
+    }
+
+    private static void Quotes(Printer print, QuoteFeedback quotes)
+    {
+        print.Line("");
+        var error = quotes.MedianError is { } off ? $"; median error {Percent(off)}" : "";
+        print.Line(
+            $"QUOTES  {Words.Count(quotes.Jobs, "job")}{error}; {quotes.WithinLikely} within the likely bound; "
+            + $"{quotes.AboveCeiling} above the ceiling");
+        var grid = new Grid("NEWEST", "NAME", "EXPECTED", "LIKELY", "CEILING", "SPENT");
+        foreach (var (job, name, _, quote) in quotes.Points.Take(GroupsShown))
+        {
+            decimal[] amounts = [quote.ExpectedUsd, quote.LikelyUsd, quote.CeilingUsd, quote.SpentUsd ?? 0];
+            grid.Add([job, name, .. amounts.Select(QuoteWords.Usd)]);
+        }
+
+        print.Table(grid);
     }
 
     private static void Speeds(Printer print, SpeedFeedback speeds)

@@ -36,6 +36,12 @@ internal static class OutlookView
             for (var i = 0; i < group.Next.Length; i++) print.Line($"{(i == 0 ? "NEXT" : "    ")}   {group.Next[i]}");
         }
 
+        if (outlook.Quote is { } quote)
+        {
+            print.Line($"QUOTE  {QuoteWords.Amounts(quote)}");
+            print.Line($"       {QuoteWords.Conditions(quote)}");
+        }
+
         var budgets = outlook.Groups.SelectMany(group => group.Regions).Select(region => region.Budget);
         foreach (var budget in budgets.OfType<string>().Distinct()) print.Line($"BUDGET {budget}");
     }

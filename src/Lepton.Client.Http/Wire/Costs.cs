@@ -136,6 +136,9 @@ public sealed record Feedback
     /// <summary>Predicted and measured speeds. A region of 0.2.0 reports none.</summary>
     public SpeedFeedback? Speeds { get; init; }
 
+    /// <summary>Quoted and actual costs. Absent if no job with a quote has succeeded in the period.</summary>
+    public QuoteFeedback? Quotes { get; init; }
+
     public ImmutableArray<MissingRegion>? Missing { get; init; }
 }
 

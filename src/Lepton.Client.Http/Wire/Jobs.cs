@@ -27,6 +27,9 @@ public sealed record SubmitAccepted
     /// <summary>The tasks of a retry that resume from a checkpoint. Absent if the server is of 0.2.0.</summary>
     public int? Resumed { get; init; }
 
+    /// <summary>Absent unless the job has a deadline and estimates, and pools could run it on demand.</summary>
+    public CostQuote? Quote { get; init; }
+
     /// <summary>What may mean something else than its author thinks, each a sentence that begins with the field; null: nothing.</summary>
     public ImmutableArray<string>? Notes { get; init; }
 }
@@ -124,6 +127,14 @@ public sealed record JobDevices
 /// <summary>A job with its progress and the spec it was made from.</summary>
 public sealed record JobDetail : JobSummary
 {
+    /// <summary>Absent unless the job has a deadline and estimates, and pools could run it on demand.</summary>
+    [JsonPropertyOrder(2)]
+    public CostQuote? Quote { get; init; }
+
+    /// <summary>Why the job may miss its deadline, in words. Absent: nothing says so.</summary>
+    [JsonPropertyOrder(2)]
+    public string? DeadlineRisk { get; init; }
+
     [JsonPropertyOrder(1)]
     public required string Kind { get; init; }
 

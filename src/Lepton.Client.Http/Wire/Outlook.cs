@@ -32,6 +32,9 @@ public sealed record SubmitOutlook
 
     public required DateTimeOffset EvaluatedAt { get; init; }
 
+    /// <summary>Absent unless the job has a deadline and estimates, and pools could run it on demand.</summary>
+    public CostQuote? Quote { get; init; }
+
     /// <summary>What may mean something else than its author thinks, each a sentence that begins with the field; null: nothing.</summary>
     public ImmutableArray<string>? Notes { get; init; }
 }

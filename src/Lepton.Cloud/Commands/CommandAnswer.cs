@@ -7,6 +7,9 @@ namespace Lepton.Cloud.Commands;
 /// <summary>What a provider's command prints. Fields that Lepton does not know are ignored.</summary>
 internal sealed record CommandAnswer(string? Outcome, string? Message, string? Id, CommandAnswer.Machine?[]? Machines)
 {
+    /// <summary>It is read leniently, because a list must not fail for a price.</summary>
+    public JsonElement Prices { get; init; }
+
     [JsonIgnore]
     public ProviderOutcome Meant => Outcome switch
     {

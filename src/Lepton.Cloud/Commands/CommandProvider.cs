@@ -32,7 +32,10 @@ internal sealed class CommandProvider(ProviderCommand command) : IMachineProvide
         return new MachineList(
         [
             .. answer.Machines.Select(m => ListedMachines.Of(scope, m!.Name!, m.Id, m.Type, m.Zone, m.Spot == true)),
-        ]);
+        ])
+        {
+            SpotPrices = CommandPrices.Of(answer.Prices),
+        };
     }
 
     private static ProviderAnswer Told(CommandAnswer answer, Func<string, string> redact) =>

@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using Amazon;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Amazon.Runtime;
 using Lepton.Model;
+using SpotPrice = Lepton.Model.SpotPrice;
 
 namespace Lepton.Cloud.Ec2;
 
@@ -13,6 +15,8 @@ internal sealed class Ec2Provider(Ec2Account account) : IMachineProvider, IDispo
     private readonly Lazy<AmazonEC2Client> _client = new(() => Connect(account), LazyThreadSafetyMode.PublicationOnly);
 
     private readonly LaunchRateLimit _rate = new();
+
+    private readonly Ec2Prices _prices = new();
 
     public async Task<ProviderAnswer> Launch(MachineOrder order, CancellationToken cancel)
     {
@@ -49,6 +53,10 @@ internal sealed class Ec2Provider(Ec2Account account) : IMachineProvider, IDispo
             return Told(failure, text => text);
         }
     }
+
+    public Task<ImmutableArray<SpotPrice>> SpotPrices(
+        IReadOnlyList<string> types, DateTimeOffset now, CancellationToken cancel) =>
+        _prices.Read(_client.Value, types, now, cancel);
 
     public async Task<ProviderAnswer> Terminate(PoolScope scope, string name, CancellationToken cancel)
     {

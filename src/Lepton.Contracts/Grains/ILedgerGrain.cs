@@ -22,7 +22,24 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:01:00")]
     Task<ImmutableArray<PredictedSpeed>> Speeds(SpentQuery query, int most) =>
         Task.FromResult(ImmutableArray<PredictedSpeed>.Empty);
+
+    /// <summary>Jobs with a quote that have succeeded, newest first.</summary>
+    [ResponseTimeout("00:01:00")]
+    Task<ImmutableArray<QuotedCost>> Quotes(SpentQuery query, int most) =>
+        Task.FromResult(ImmutableArray<QuotedCost>.Empty);
 }
+
+/// <summary>A job's quote and what pools have paid for it, in USD micros.</summary>
+[GenerateSerializer, Immutable, Alias("QuotedCost")]
+public sealed record QuotedCost(
+    [property: Id(0)] JobId Job,
+    [property: Id(1)] string Name,
+    [property: Id(2)] DateTimeOffset EndedAt,
+    [property: Id(3)] double Expected,
+    [property: Id(4)] double Likely,
+    [property: Id(5)] double Ceiling,
+    [property: Id(6)] DateTimeOffset LatestEnd,
+    [property: Id(7)] double Paid);
 
 /// <summary>Which work counts, and how it is put together.</summary>
 [GenerateSerializer, Immutable, Alias("SpentQuery")]

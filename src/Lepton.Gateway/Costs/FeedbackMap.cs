@@ -57,6 +57,22 @@ internal static class FeedbackMap
             Rounded(Median(all.Select(s => Math.Abs((s.Measured / s.Predicted) - 1))));
     }
 
+    /// <param name="jobs">Newest first.</param>
+    public static QuoteFeedback? OfQuotes(FeedbackQuote[] jobs, int shown)
+    {
+        var quotes = jobs.Select(job => job.Quote).ToList();
+        var errors = quotes.Where(quote => quote.ExpectedUsd > 0)
+            .Select(quote => Math.Abs((double)((quote.SpentUsd ?? 0) / quote.ExpectedUsd) - 1)).ToList();
+        return jobs is [] ? null : new()
+        {
+            Jobs = jobs.Length,
+            MedianError = errors is [] ? null : Rounded(Median(errors)),
+            WithinLikely = quotes.Count(quote => quote.SpentUsd <= quote.LikelyUsd),
+            AboveCeiling = quotes.Count(quote => quote.SpentUsd > quote.CeilingUsd),
+            Points = [.. jobs.Take(shown)],
+        };
+    }
+
     private static StartFeedback Of(IReadOnlyList<FeedbackStart> starts, int shown)
     {
         Span[] waits = [.. starts.Select(s => new Span(s.Name, s.ExpectedSeconds, s.ActualSeconds))];

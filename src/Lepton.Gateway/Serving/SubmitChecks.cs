@@ -36,6 +36,7 @@ internal sealed class SubmitChecks(
         Owner,
         new WholeNodes(fleet, starts).Resolve,
         Capacity,
+        new DeadlineCheck(starts).Quote,
     ];
 
     /// <exception cref="LeptonException">The refusal of the first check that fails.</exception>

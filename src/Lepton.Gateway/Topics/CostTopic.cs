@@ -80,8 +80,12 @@ internal sealed class CostTopic(
         var told = parts.Select(p => p.Starts).OfType<StartFeedback>().ToList();
         var starts = told.SelectMany(s => s.Points).OrderByDescending(s => s.StartedAt);
         var speeds = parts.SelectMany(p => p.Speeds?.Points ?? []).OrderByDescending(s => s.At);
-        return FeedbackMap.Of([.. runs], told.Count == 0 ? null : [.. starts], from, RunsShown, missing)
-            with { Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsShown) };
+        var quotes = parts.SelectMany(p => p.Quotes?.Points ?? []).OrderByDescending(job => job.EndedAt);
+        return FeedbackMap.Of([.. runs], told.Count == 0 ? null : [.. starts], from, RunsShown, missing) with
+        {
+            Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsShown),
+            Quotes = FeedbackMap.OfQuotes([.. quotes], RunsShown),
+        };
     }
 
     private static string Key(string given) =>
@@ -227,8 +231,13 @@ internal sealed class CostTopic(
         var starts = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Starts(query, RunsOfRegion));
         var speeds = (await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Speeds(query, RunsOfRegion)))
             .Select(s => new FeedbackSpeed(s.Task.ToString(), s.Name, s.Model, s.At, s.Predicted, s.Measured));
+        var quotes = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Quotes(query, RunsOfRegion));
         return FeedbackMap.Of([.. runs.Select(CostMap.Of)], [.. starts.Select(CostMap.Of)], from, RunsOfRegion, null)
-            with { Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsOfRegion) };
+            with
+            {
+                Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsOfRegion),
+                Quotes = FeedbackMap.OfQuotes([.. quotes.Select(QuoteMap.Of)], RunsOfRegion),
+            };
     }
 
     private SpentQuery Spent(CostFilter filter) => Spent(filter.From, filter.To!.Value, filter.Filter) with

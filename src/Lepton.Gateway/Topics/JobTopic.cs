@@ -1,3 +1,4 @@
+using Lepton.Client.Costs;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -27,8 +28,11 @@ internal sealed class JobTopic(
                 ? await asker.Try<Overlays>(Address.Of(job.Owner), new AskOverlay([new TaskId(job, 0)]), cancel)
                 : null;
             var holder = await asker.HolderOf(job);
-            return Shown(known).WithSizes(known, live?.Sizes ?? []).With(await asker.LiveOf(known, cancel)) with
+            var now = await asker.LiveOf(known, cancel);
+            return Shown(known).WithSizes(known, live?.Sizes ?? []).With(now) with
             {
+                Quote = QuoteMap.Of(known, now?.Deadline?.Paid),
+                DeadlineRisk = now?.Deadline?.Risk,
                 HeldBy = holder == job.Owner ? null : holder.Value,
             };
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Lepton.Client.Costs;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -130,6 +131,7 @@ internal sealed class SubmitTopic(
             Tasks = spec.TaskCount,
             Replayed = isReplayed,
             Residency = spec.Residency?.ToString(),
+            Quote = QuoteMap.Of(spec.Quote),
             Notes = notes,
         };
 

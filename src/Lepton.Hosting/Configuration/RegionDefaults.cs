@@ -18,6 +18,7 @@ public static class RegionDefaults
     public static PriceBook PricesOf(RegionId region) =>
         Data.Value.Regions.FirstOrDefault(r => r.Region == region.Value) is { } known
             ? new PriceBook(Data.Value.AsOf, [.. known.Prices.Select(p => new Price(p.Item, p.UsdMicrosPerHour, p.SpotUsdMicrosPerHour))])
+                { IsBuiltIn = true }
             : new PriceBook("", []);
 
     /// <summary>Links out of a region to those of the fleet that have defaults.</summary>

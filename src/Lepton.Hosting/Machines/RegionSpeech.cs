@@ -74,6 +74,7 @@ internal static class RegionSpeech
 
         // The owner of a task to the region that runs it.
         [typeof(KeepRoom)] = (m, speaker) => MayOwn(((KeepRoom)m).Task, speaker),
+        [typeof(AskMachines)] = (m, speaker) => MayOwn(((AskMachines)m).Task, speaker),
         [typeof(GuestOffer)] = (m, speaker) => MayOwn(((GuestOffer)m).Attempt.Task, speaker),
         [typeof(GuestStop)] = (m, speaker) => MayOwn(((GuestStop)m).Attempt.Task, speaker),
         [typeof(UpdateGuest)] = (m, speaker) => MayOwn(((UpdateGuest)m).Attempt.Task, speaker),
@@ -133,6 +134,7 @@ internal static class RegionSpeech
         ShipRows or FetchFiles => new RegionId(to.Key),
         ClaimList { Holder: not null } claims => claims.Owner,
         KeepRoom room => HomeOf(room.Task),
+        AskMachines ask => HomeOf(ask.Task),
         GuestOffer offer => HomeOf(offer.Attempt.Task),
         GuestStop stop => HomeOf(stop.Attempt.Task),
         UpdateGuest update => HomeOf(update.Attempt.Task),

@@ -66,6 +66,16 @@ internal sealed class PoolHost(
     private static Task<Reply> Unknown(string why) =>
         Task.FromResult<Reply>(new ProviderAnswer(ProviderOutcome.Unknown, why));
 
+    private async Task<Reply> List(
+        IMachineProvider provider, PoolScope scope, PoolSettings? pool, CancellationToken cancel)
+    {
+        var reply = await provider.List(scope, cancel);
+        List<string> types = [.. from type in pool?.Types ?? [] where type.SpotUsdMicrosPerHour > 0 select type.Name];
+        return reply is MachineList { SpotPrices.IsDefault: true } list && types.Count > 0
+            ? list with { SpotPrices = await provider.SpotPrices(types, time.GetUtcNow(), cancel) }
+            : reply;
+    }
+
     private Task<Reply> Start(ProviderCall call, PoolSettings? pool)
     {
         if (call is RevokeMachine revoke) return _calls.Ask(call, s_revokeWithin, _ => Revoke(revoke.Name));
@@ -81,7 +91,7 @@ internal sealed class PoolHost(
         {
             LaunchMachine launch => await Launch(launch, pool, entry, scope, cancel),
             TerminateMachine terminate => await provider.Terminate(scope, terminate.Name, cancel),
-            ListMachines => WithFailures(await provider.List(scope, cancel)),
+            ListMachines => WithFailures(await List(provider, scope, pool, cancel)),
             _ => throw new InvalidOperationException($"No provider knows the call {call.GetType().Name}."),
         });
     }
@@ -128,6 +138,7 @@ internal sealed class PoolHost(
         return new MachineList(list.Machines.RemoveAll(machine => failed.ContainsKey(machine.Name)))
         {
             Ended = [.. ended, .. list.Ended.OrEmpty()],
+            SpotPrices = list.SpotPrices,
         };
     }
 

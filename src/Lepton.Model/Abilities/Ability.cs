@@ -48,6 +48,7 @@ internal static class Ability
     public const string Speed = "speed";
     public const string SplitKey = "split:key";
     public const string Spot = "spot";
+    public const string SpotOffers = "spot:offers";
     public const string StopSignal = "preemption:signal";
     public const string Update = "update";
     public const string Volumes = "volumes";

@@ -23,7 +23,7 @@ internal static class JobNeeds
 
     /// <summary>All abilities of a silo of this version.</summary>
     public static ImmutableArray<string> All { get; } =
-        [.. TaskNeeds.All.Union(Needs.Select(need => need.Name)), Ability.MapSegments];
+        [.. TaskNeeds.All.Union(Needs.Select(need => need.Name)), Ability.MapSegments, Ability.SpotOffers];
 
     public static ImmutableArray<string> OfOwner(JobSpec job) =>
     [

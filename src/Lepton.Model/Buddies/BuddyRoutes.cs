@@ -83,5 +83,5 @@ internal static class BuddyRoutes
     private static bool IsInternal(Message message) => message is Dispatch or StopMember or DelegationLost
         or MissDeadline or GiveUpSetup or CancelTask or CheckDelegation or TaskEnded or JudgeRungs or GroupsEnded
         or CallWebhook or PublishOutputs or JudgeGang or AskMemberEnd or TaskStalled or ReleaseItems or SettleMember
-        or RecallAttempt;
+        or RecallAttempt or NoteRent;
 }

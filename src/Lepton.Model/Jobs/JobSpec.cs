@@ -70,6 +70,9 @@ public sealed record JobSpec
     /// <summary>Null: it is not held.</summary>
     [Id(1531)] internal JobHold? Hold { get; init; }
 
+    /// <summary>Null: it has no deadline, or no pool could bound its cost.</summary>
+    [Id(1900)] internal JobQuote? Quote { get; init; }
+
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 
     /// <summary>

@@ -142,4 +142,7 @@ public sealed record JobDescription(
 
     /// <summary>False if a silo of 0.5.0 or older has answered, which cannot read <see cref="UpdateJob"/>.</summary>
     [Id(1530)] internal bool TakesUpdates { get; init; }
+
+    /// <summary>See <see cref="JobRow.Paid"/>.</summary>
+    [Id(1900)] internal RentPaid? Paid { get; init; }
 }

@@ -29,6 +29,9 @@ public sealed record MoveTask(
 
     /// <summary>The attempt that is stopped for a rehearsal. The task then restarts without a target.</summary>
     [Id(965)] internal int? Rehearse { get; init; }
+
+    /// <summary>Set for a move to spot, which may stay within its region: the machines that it may go to.</summary>
+    [Id(1900)] internal OfferChoice? Offers { get; init; }
 }
 
 /// <summary>It saves what it has done and stops; then it goes on in the other region.</summary>
@@ -67,6 +70,9 @@ public sealed record KeepRoom(
 
     /// <summary>The task that leaves the receiver in a swap, and whose capacity counts as free.</summary>
     [Id(830)] internal TaskId? Replaces { get; init; }
+
+    /// <summary>The attempt that moves between nodes of the receiver; 0: it comes from another region.</summary>
+    [Id(1900)] internal int WithinFrom { get; init; }
 }
 
 /// <summary>Nobody else is given this room until then.</summary>

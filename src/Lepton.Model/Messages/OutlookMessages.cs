@@ -74,4 +74,10 @@ public sealed record Outlooks(
 {
     /// <summary>Why the region would not own the job, whatever room there is; null: nothing is known.</summary>
     [Id(220)] internal string? RefusedFor { get; init; }
+
+    /// <summary>See <see cref="JobSpec.Quote"/>.</summary>
+    [Id(1900)] internal JobQuote? Quote { get; init; }
+
+    /// <summary>Why the job may miss its deadline; null if it has time enough, or none is known.</summary>
+    [Id(1901)] internal string? DeadlineRisk { get; init; }
 }

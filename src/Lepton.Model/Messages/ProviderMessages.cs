@@ -84,6 +84,24 @@ internal sealed record MachineList([property: Id(0)] ImmutableArray<ListedMachin
 {
     /// <summary>The machines that have ended, as far as the provider still knows why.</summary>
     [Id(540)] public ImmutableArray<EndedMachine> Ended { get; init; } = [];
+
+    /// <summary>Unset if the provider does not say, so that its last prices stand.</summary>
+    [Id(1900)] public ImmutableArray<SpotPrice> SpotPrices { get; init; }
+}
+
+/// <summary>What a spot machine costs now, as its provider reports.</summary>
+/// <param name="Zone">Empty: in every zone that has no price of its own.</param>
+[GenerateSerializer, Immutable, Alias("SpotPrice")]
+internal sealed record SpotPrice(
+    [property: Id(0)] string Type, [property: Id(1)] string Zone, [property: Id(2)] long UsdMicrosPerHour)
+{
+    /// <summary>If the provider chooses the zone, that may be its dearest.</summary>
+    public static long? Of(ImmutableArray<SpotPrice> prices, MachineOffer offer)
+    {
+        var ofType = prices.OrEmpty().Where(price => price.Type == offer.Type).ToList();
+        return (ofType.Find(price => price.Zone == offer.Zone) ?? ofType.Find(price => price.Zone == "")
+            ?? (offer.Zone == "" ? ofType.MaxBy(price => price.UsdMicrosPerHour) : null))?.UsdMicrosPerHour;
+    }
 }
 
 /// <param name="Why">The reason, as the answer to a launch that fails for it.</param>

@@ -333,6 +333,9 @@ public sealed record Overlays([property: Id(0)] ImmutableArray<Overlay> Items) :
 
     /// <summary>When these jobs will start; null for one that is placed, or if unknown. Unset up to 0.5.0.</summary>
     [Id(1400)] internal ImmutableArray<StartEstimate?> Starts { get; init; }
+
+    /// <summary>Set if the question was about one job, and that has a deadline.</summary>
+    [Id(1900)] internal DeadlineView? Deadline { get; init; }
 }
 
 /// <summary>To a region: what do you see. Replies <see cref="RegionView"/>.</summary>

@@ -18,4 +18,21 @@ internal sealed record RentableType(
 
     /// <summary>Its pool's budget does not allow one more such machine.</summary>
     [Id(5)] public bool IsOverBudget { get; init; }
+
+    /// <summary>The pool's <c>joinWithin</c>. This and the following are unset up to 0.5.0.</summary>
+    [Id(1900)] public TimeSpan? JoinWithin { get; init; }
+
+    /// <summary>How long the newest machine of the type took to join; null: none has.</summary>
+    [Id(1901)] public TimeSpan? JoinsAfter { get; init; }
+
+    [Id(1902)] public TimeSpan? IdleFor { get; init; }
+
+    /// <summary>The machines of this offer that have joined.</summary>
+    [Id(1903)] public int? Joined { get; init; }
+
+    /// <summary>See <see cref="SpotRecord.LifeHours"/>. It is rounded, because each change is news to all.</summary>
+    [Id(1904)] public double? LifeHours { get; init; }
+
+    /// <summary>See <see cref="SpotRecord.EmptyAt"/>.</summary>
+    [Id(1905)] public DateTimeOffset? EmptyAt { get; init; }
 }

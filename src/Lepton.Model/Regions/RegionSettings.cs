@@ -14,6 +14,9 @@ public sealed record PriceBook([property: Id(0)] string AsOf, [property: Id(1)] 
     /// <summary>The item that stands for CPU cores.</summary>
     public const string Cpu = "cpu";
 
+    /// <summary>The region file names no prices, so those of its pools come first.</summary>
+    [Id(1900)] internal bool IsBuiltIn { get; init; }
+
     /// <summary>An hour of an item in USD micros; null: it has no price here. Allocates nothing.</summary>
     public long? Of(string item)
     {
@@ -27,13 +30,14 @@ public sealed record PriceBook([property: Id(0)] string AsOf, [property: Id(1)] 
         return underEarlierName;
     }
 
-    /// <summary>The prices that an attempt pays on its node. The rent replaces them if its item has no price.</summary>
+    /// <summary>The prices that an attempt pays on its node. The rent replaces built-in or missing ones.</summary>
     /// <param name="model">The model of its devices; empty: it has none.</param>
     /// <param name="rent">See <see cref="UsageKey.Rent"/>.</param>
     internal PriceBook OnNode(string model, bool isSpot, long? rent)
     {
         var item = model == "" ? Cpu : model;
-        if (rent is { } price && Of(item) is null) return this with { Prices = [new Price(item, price, null)] };
+        var paysRent = IsBuiltIn || Of(item) is null;
+        if (paysRent && rent is { } price) return this with { Prices = [new(item, price, null)] };
         return isSpot ? OnSpot() : this;
     }
 

@@ -151,18 +151,38 @@ internal sealed record LearntType(
     [Id(4)] public NodeSpec? Declared { get; init; }
 }
 
-/// <summary>How often a zone had a spot machine when one was asked for, with older answers counting less.</summary>
+/// <summary>How often a zone had a spot machine, and how long it kept them. Older answers count less.</summary>
 [GenerateSerializer, Immutable, Alias("SpotRecord")]
 internal sealed record SpotRecord(
     [property: Id(0)] MachineOffer Offer, [property: Id(1)] double Had, [property: Id(2)] double Asked)
 {
+    /// <summary>The hours for which the machines of a zone are taken to last before any was rented.</summary>
+    public const double FirstLifeHours = 0.5;
+
     /// <summary>The weight that earlier answers keep with each new one.</summary>
     private const double Memory = 0.98;
+
+    /// <summary>The hours for which its machines were rented.</summary>
+    [Id(1900)] public double Hours { get; init; }
+
+    [Id(1901)] public double Reclaims { get; init; }
+
+    /// <summary>When it last had no machine, or took one back; null: never.</summary>
+    [Id(1902)] public DateTimeOffset? EmptyAt { get; init; }
 
     /// <summary>A zone that was never asked has one half.</summary>
     public double Chance => (Had + 1) / (Asked + 2);
 
-    public SpotRecord After(bool had) => new(Offer, (Had * Memory) + (had ? 1 : 0), (Asked * Memory) + 1);
+    /// <summary>The mean time until a machine is taken back.</summary>
+    public double LifeHours => (Hours + FirstLifeHours) / (Reclaims + 1);
+
+    public SpotRecord After(bool had, DateTimeOffset now) => this with
+    {
+        Had = (Had * Memory) + (had ? 1 : 0), Asked = (Asked * Memory) + 1, EmptyAt = had ? EmptyAt : now,
+    };
+
+    public SpotRecord Reclaimed(DateTimeOffset now) =>
+        this with { Hours = Hours * Memory, Reclaims = (Reclaims * Memory) + 1, EmptyAt = now };
 }
 
 /// <summary>One pool and its machines.</summary>
@@ -214,6 +234,15 @@ internal sealed record PoolState([property: Id(0)] string Name)
 
     /// <summary>The monthly budget cannot pay for a further machine.</summary>
     [Id(15)] public bool IsOutOfBudget { get; init; }
+
+    /// <summary>The spot prices that the provider has reported last.</summary>
+    [Id(1900)] public ImmutableArray<SpotPrice> SpotPrices { get; init; } = [];
+
+    /// <summary>Null: the settings do not rent the type in that market, whatever the provider reports.</summary>
+    public long? PriceOf(MachineType? type, MachineOffer offer) =>
+        type?.PriceIn(offer.Market) is not { } stated ? null
+        : offer.Market == Market.Spot ? SpotPrice.Of(SpotPrices, offer) ?? stated
+        : stated;
 
     public long UsdMicrosPerHour => Machines.Where(machine => machine.IsPaid).Sum(machine => machine.UsdMicrosPerHour);
 }

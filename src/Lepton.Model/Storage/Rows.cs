@@ -98,6 +98,9 @@ public sealed record JobRow : Row
     /// <summary>Above 0, a <see cref="MapsRow"/> may be newer than <see cref="Maps"/> while the job runs.</summary>
     [Id(850)] internal long MapsVersion { get; init; }
 
+    /// <summary>Null: it has no quote, or its region has not told yet.</summary>
+    [Id(1900)] internal RentPaid? Paid { get; init; }
+
     public override string Key => KeyOf(Job);
 
     public override RowIndex Index => new(Phase.ToString(), EndedAt is null, Spec.Tenant.Value, Spec.Queue, EndedAt ?? SubmittedAt, Spec.Name);

@@ -188,6 +188,9 @@ public sealed record TaskTemplate
     /// <summary>Whether it runs on spot nodes. The region narrows this for an attempt by the task's deadline.</summary>
     [Id(221)] internal SpotChoice Spot { get; init; }
 
+    /// <summary>The machines of pools that its deadline allows; null: all. Only a region sets this.</summary>
+    [Id(1900)] internal OfferChoice? Offers { get; init; }
+
     /// <summary>What its attempts do without a lease; null: as its queue says.</summary>
     [Id(140)] public DisconnectPolicy? Disconnect { get; init; }
 

@@ -12,4 +12,8 @@ internal sealed record AttemptRate(
     [property: Id(0)] string Model,
     [property: Id(1)] int DeviceMilli,
     [property: Id(2)] long? Rent,
-    [property: Id(3)] long UsdMicrosPerHour);
+    [property: Id(3)] long UsdMicrosPerHour)
+{
+    /// <summary>The offer of its machine; null if that is of no pool, and from a region up to 0.5.0.</summary>
+    [Id(1900)] public MachineOffer? Offer { get; init; }
+}

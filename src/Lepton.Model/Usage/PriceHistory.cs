@@ -26,7 +26,8 @@ internal sealed record PriceHistory([property: Id(0)] ImmutableArray<DatedPrices
     /// <summary>Adds prices that count from the next whole minute, if they differ.</summary>
     public PriceHistory With(PriceBook book, DateTimeOffset now)
     {
-        if (Newest.Prices.OrEmpty().SequenceEqual(book.Prices.OrEmpty())) return this;
+        var isSame = Newest.IsBuiltIn == book.IsBuiltIn && Newest.Prices.OrEmpty().SequenceEqual(book.Prices.OrEmpty());
+        if (isSame) return this;
         var since = UsageSpan.StartOf(UsageSpan.MinuteOf(now) + 1);
         var earlier = Changes.Where(change => change.Since < since).TakeLast(ChangesKept - 1);
         return new([.. earlier, new DatedPrices(since, book)]);

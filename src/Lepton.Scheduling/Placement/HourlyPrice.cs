@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement.Granting;
+using Lepton.Scheduling.Placement.Renting;
 
 namespace Lepton.Scheduling.Placement;
 
@@ -51,7 +52,7 @@ internal static class HourlyPrice
 
     /// <summary>Adds the price to an order whose cost cannot be derived from the node's devices later.</summary>
     public static Dispatch Priced(
-        Dispatch order, in Choice place, TaskShape shape, RegionSettings settings, bool hasBudget)
+        Dispatch order, in Choice place, TaskShape shape, RegionSettings settings, RentBook pools, bool hasBudget)
     {
         if (place.Node is not { } node)
         {
@@ -63,16 +64,17 @@ internal static class HourlyPrice
         }
 
         var task = order.Run.Task;
-        return hasBudget || task.Owner != settings.Region || task.IsBuddy() || MachinePrice(node, settings) is not null
-            ? order with { Rate = OnNode(node, shape.Demand.Capacity, order.Devices, settings) }
+        return hasBudget || task.Owner != settings.Region || task.IsBuddy() || pools.PriceOf(node.Spec) is not null
+            ? order with { Rate = OnNode(node, shape.Demand.Capacity, order.Devices, settings, pools) }
             : order;
     }
 
     /// <summary>What all attempts on a node cost together.</summary>
-    public static long OfTaken(NodeEntry node, RegionSettings settings)
+    public static long OfTaken(NodeEntry node, RegionSettings settings, RentBook pools)
     {
-        var rates = node.Allocations.Select(one => OnNode(node, one.Demand, one.Devices, settings)).ToList();
-        var (held, sharesRent) = (rates.Sum(rate => rate.DeviceMilli), settings.Prices.Of(PriceBook.Cpu) is null);
+        var rates = node.Allocations.Select(one => OnNode(node, one.Demand, one.Devices, settings, pools)).ToList();
+        var held = rates.Sum(rate => rate.DeviceMilli);
+        var sharesRent = settings.Prices.IsBuiltIn || settings.Prices.Of(PriceBook.Cpu) is null;
         return rates.Sum(rate => sharesRent && rate is { DeviceMilli: 0, Rent: not null }
             ? BesideDevices(rate.UsdMicrosPerHour, node.Spec!, held)
             : rate.UsdMicrosPerHour);
@@ -90,39 +92,35 @@ internal static class HourlyPrice
 
     /// <summary>Null if the price book lacks the model. It knows whole devices only.</summary>
     public static long? IfKnown(
-        NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings)
+        NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings, RentBook pools)
     {
-        var (model, _, rent, price) = OnNode(node, demand, devices, settings);
+        var (model, _, rent, price) = OnNode(node, demand, devices, settings, pools);
         var instances = node.Spec?.Devices.OrEmpty().Where(device => device.IsInstance) ?? [];
         return (rent ?? settings.Prices.Of(model == "" ? PriceBook.Cpu : model)) is null
             || instances.Any(device => devices.Any(held => held.Uuid == device.Uuid)) ? null : price;
     }
 
     private static AttemptRate OnNode(
-        NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings)
+        NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings, RentBook pools)
     {
         var model = devices is [var first, ..] ? node.Devices.Find(first.Uuid)?.Model ?? "" : "";
         var milli = devices.Sum(grant => grant.ShareMilli);
-        long? rent = MachinePrice(node, settings) is not { } machine ? null
+        long? rent = pools.PriceOf(node.Spec) is not { } machine ? null
             : model == "" ? machine * 1000 / Math.Max(1, node.Total.MilliCpu)
             : machine / DevicesOf(node.Spec!);
         var book = settings.Prices.OnNode(model, node.Spec?.IsSpot == true, rent);
         var price = ((book.Of(PriceBook.Cpu) ?? 0) * demand.MilliCpu / 1000)
             + (model == "" ? 0 : (book.Of(model) ?? 0) * milli / DeviceAsk.Whole);
-        return new AttemptRate(model, milli, rent, price);
+        return new AttemptRate(model, milli, rent, price) { Offer = rent is null ? null : MachineOffer.Of(node.Spec) };
     }
 
-    /// <summary>Null: the node is no machine of a pool.</summary>
-    private static long? MachinePrice(NodeEntry node, RegionSettings settings)
-    {
-        if (settings.Pools.IsDefaultOrEmpty || MachineOffer.Of(node.Spec) is not { } offer) return null;
-        foreach (var pool in settings.Pools)
-        {
-            if (pool.Name == offer.Pool) return pool.TypeOf(offer.Type)?.PriceIn(offer.Market);
-        }
-
-        return null;
-    }
+    /// <summary>A task's part of the cheapest machine of the pools replaces a built-in or missing price.</summary>
+    public static long? OrOfPools(long? byBook, TaskShape shape, PriceBook book, NodeLedger ledger) =>
+        byBook is null || (book.IsBuiltIn && !ledger.Rentable.IsEmpty
+            && !ledger.Nodes.Any(node => !node.IsRented && NodeFit.CouldEverFit(shape.Plain, node)))
+            ? ledger.Rentable.Fitting(shape)
+                .Min(offer => (long?)offer.UsdMicrosPerHour / NodeFit.MostOn(shape, offer.Node)) ?? byBook
+            : byBook;
 
     private static int DevicesOf(NodeSpec node) => Math.Max(1, node.Devices.OrEmpty().Count(one => !one.MigMode));
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement.Granting;
+using Lepton.Scheduling.Placement.Renting;
 
 namespace Lepton.Scheduling.Placement;
 
@@ -223,7 +224,7 @@ internal sealed class PeerBook
 
     private static bool IsOpenTo(Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers) =>
         !refusers.Contains(peer.Region) && shape.Allows(peer.Region) && MaySuit(peer, shape, tasks)
-        && !HasEnoughToBuildFor(peer, shape);
+        && !HasEnoughToBuildFor(peer, shape) && !PeerPools.HasOnlyOtherMachines(peer, shape);
 
     /// <summary>
     /// Tasks that wait for a build hold no room, so a region reports it as free however many it has been sent.

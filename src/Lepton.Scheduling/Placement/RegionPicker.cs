@@ -178,6 +178,13 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
     public Peer? PickRenting(
         TaskShape shape, int members, bool hasQuota, ImmutableArray<RegionId> not, DateTimeOffset now)
     {
+        if (shape.Offers is { } chosen)
+        {
+            if (!chosen.WaitsThere) return null;
+            not = not.AddRange(shape.Allowed.Except(chosen.Rents.Select(offer => offer.Region)));
+            hasQuota &= chosen.Rents.Any(offer => offer.Region == self);
+        }
+
         foreach (var peer in peers.Fleet)
         {
             if (peer.Pools is not null) return CheapestRenting(shape, members, hasQuota, not, now);

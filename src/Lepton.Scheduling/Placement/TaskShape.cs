@@ -45,7 +45,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         CheckpointNodes = other.CheckpointNodes;
         TimeNeeded = other.TimeNeeded;
         RoleTemplates = other.RoleTemplates;
-        (Spot, MixesModels) = (other.Spot, other.MixesModels);
+        (Spot, Offers, MixesModels) = (other.Spot, other.Offers, other.MixesModels);
         _key = $"{other._key}|{key}";
     }
 
@@ -83,6 +83,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>Whether it takes spot nodes, and others.</summary>
     public SpotChoice Spot { get; private init; }
+
+    /// <summary>See <see cref="TaskTemplate.Offers"/>.</summary>
+    public OfferChoice? Offers { get; private init; }
 
     /// <summary>See <see cref="Filters.EndsInTime.Needed"/>.</summary>
     public TimeSpan? TimeNeeded { get; private init; }
@@ -219,6 +222,10 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>The same task with another choice of spot.</summary>
     public TaskShape With(SpotChoice spot) => spot == Spot ? this : new(this, $"spot {spot}") { Spot = spot };
 
+    /// <summary>The same task with another choice of rented machines.</summary>
+    public TaskShape Renting(OfferChoice? offers) =>
+        Equals(offers, Offers) ? this : new(this, $"offers {offers}") { Offers = offers };
+
     /// <summary>The same task, which takes some nodes last.</summary>
     public TaskShape With(NodeRisk risk) => new(this, risk.ToString()) { Risk = risk };
 
@@ -270,7 +277,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
             .Over(template.Routes).Mixing(template).Timed(template).WithRoles(template).WithImage(template)
-            .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
+            .In(template.Setup).Reading(template.Inputs).With(template.Spot).Renting(template.Offers)
+            .WithMovesLeft(MovesOf(template));
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
@@ -279,7 +287,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
         .Mixing(template).Timed(template).WithRoles(template).WithImage(template)
-        .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
+        .In(template.Setup).Reading(template.Inputs).With(template.Spot).Renting(template.Offers)
+        .WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 

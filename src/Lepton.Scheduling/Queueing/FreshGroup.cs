@@ -82,12 +82,16 @@ internal sealed class FreshGroup
     }
 
     /// <summary>Its tasks take these nodes from now on. <see cref="Group"/> keeps what the spec allows.</summary>
-    public void Choose(SpotChoice spot)
+    public void Choose(SpotChoice spot, OfferChoice? offers)
     {
-        if (Template.Spot == spot) return;
-        _template = Template with { Spot = spot };
+        _template = Template with { Spot = spot, Offers = offers };
         Reshape();
     }
+
+    /// <summary>The shape of a task as it is without <see cref="Choose"/>.</summary>
+    public TaskShape ShapeBeforeChoice(int index) => _shared.Of(
+        TemplateOf(index) with { Spot = Group.Template.Spot, Offers = null }, Owner.Spec.Tenant, Group.InputOf(index),
+        OutputsRegion);
 
     /// <summary>Outputs of other groups that its tasks read; they draw its tasks to where they lie.</summary>
     public ImmutableArray<UpstreamOutput> Upstream

@@ -44,7 +44,7 @@ internal sealed class QueuedJob
     /// <summary>Null: it has no budget.</summary>
     public JobSpending? Spending { get; }
 
-    /// <summary>Null: no deadline decides whether its tasks take spot.</summary>
+    /// <summary>Null: no deadline chooses the machines of its tasks.</summary>
     public SpotProgress? Spot { get; }
 
     public QueueKey Key => new(Spec.Priority, SubmittedAt, Job);
@@ -120,6 +120,9 @@ internal sealed class QueuedJob
 
         throw new ArgumentOutOfRangeException(nameof(index), index, $"Job {Job} has {TaskCount} tasks.");
     }
+
+    /// <summary>The place of a group among those of the job.</summary>
+    public int NumberOf(FreshGroup group) => Array.IndexOf(_groups, group);
 
     public FreshGroup? GroupNamed(string name) => _groups.FirstOrDefault(g => g.Name == name);
 

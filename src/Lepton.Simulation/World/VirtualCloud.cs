@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling;
 using Lepton.Simulation.Checkers;
@@ -67,8 +68,30 @@ internal sealed class VirtualCloud(VirtualWorld world)
             default:
                 var listed = _instances.Values.Where(
                     one => one.Node.Region == region && one.Offer.Pool == call.Pool && one.IsListed(world.Queue.Now));
-                return new MachineList([.. listed.Select(one => new ListedMachine(one.Node.Name, null, one.Offer))]);
+                return new MachineList([.. listed.Select(one => new ListedMachine(one.Node.Name, null, one.Offer))])
+                {
+                    SpotPrices = PricesOf(region, call.Pool),
+                };
         }
+    }
+
+    /// <summary>The providers of some pools without budgets report spot prices that change all the time.</summary>
+    private ImmutableArray<SpotPrice> PricesOf(RegionId region, string name)
+    {
+        var pools = world.SiloOf(region).Files.Select(file => file.Pool(name)).OfType<PoolSettings>().ToList();
+        var hasBudget = pools.Exists(pool => (pool.Budget.HourlyUsdMicros ?? pool.Budget.MonthlyUsdMicros) is not null);
+        if (hasBudget || pools is [] || SeedStream.For(world.Seed, $"{region} {name}").Chance(0.5)) return default;
+        var chance = SeedStream.For(world.Seed, $"prices {region} {name} {world.Queue.Now / (20 * Second)}");
+        var prices = new List<SpotPrice>();
+        foreach (var type in pools[^1].Types.Where(type => type.SpotUsdMicrosPerHour > 0))
+        {
+            foreach (var zone in type.Zones.OrEmpty().DefaultIfEmpty(""))
+            {
+                prices.Add(new(type.Name, zone, type.SpotUsdMicrosPerHour!.Value * (2 + chance.Next(6)) / 4));
+            }
+        }
+
+        return [.. prices];
     }
 
     private ProviderAnswer Launch(NodeId node, MachineOffer offer)

@@ -17,6 +17,8 @@ internal sealed record SpotCase(string Set, bool[][] Zones, int Work, int Deadli
 
     public static TimeSpan Time(int steps) => TimeSpan.FromSeconds((long)steps * StepSeconds);
 
+    public static DateTimeOffset At(int step) => DateTimeOffset.UnixEpoch + Time(step);
+
     public static int Steps(TimeSpan time) => (int)(time.Ticks / (TimeSpan.TicksPerSecond * StepSeconds));
 
     public bool HasSpot(int zone, int step) =>

@@ -26,7 +26,9 @@ internal sealed class SpotReplay(SpotCase job, SpotRule rule, TimeSpan idleFor, 
 
     /// <summary>The policy that a region would make for the job.</summary>
     public static SpotDeadline PolicyOf(SpotCase job) => new(
-        At(job.Deadline), SpotDeadline.RestartOf(s_grace, ReplayedPool.Defaults.JoinWithin), s_checkpointEvery);
+        SpotCase.At(job.Deadline),
+        SpotDeadline.RestartOf(s_grace, ReplayedPool.Defaults.JoinWithin),
+        s_checkpointEvery);
 
     public (double Usd, bool IsLate) Run()
     {
@@ -37,11 +39,7 @@ internal sealed class SpotReplay(SpotCase job, SpotRule rule, TimeSpan idleFor, 
             pool.Begin(now);
             if (_on is { Zone: not null } && !ReferenceEquals(_on, pool.Spot)) Stop(hasNotices ? _ran : Saved);
             if (_on is { Zone: null }) MayLeaveOnDemand(pool, now);
-            if (_on is null && pool.For(rule.ChoiceAt(At(now), Left(0)), now) is { } machine && machine.JoinsAt <= now)
-            {
-                _on = machine;
-            }
-
+            if (_on is null && Rent(pool, null, now, Left(0)) is { } machine && machine.JoinsAt <= now) _on = machine;
             if (_on is not null) (_on.NeededAt, _ran) = (now, _ran + 1);
             pool.Pay();
         }
@@ -55,14 +53,26 @@ internal sealed class SpotReplay(SpotCase job, SpotRule rule, TimeSpan idleFor, 
         return (pool.Usd, now > job.Deadline);
     }
 
-    private static DateTimeOffset At(int step) => DateTimeOffset.UnixEpoch + SpotCase.Time(step);
+    /// <summary>A doubt about the estimate acts as if it were that much later.</summary>
+    private DateTimeOffset At(int step, TimeSpan left) => SpotCase.At(step) + WorkOf(left).Doubt;
+
+    private SpotWork WorkOf(TimeSpan left)
+    {
+        var (estimate, window) = (SpotCase.Time(job.Work), SpotCase.Time(job.Deadline));
+        return SpotWork.Of(estimate, estimate - left, rule.HasReports ? left : null, window) ?? new(SpotCase.Time(1));
+    }
+
+    private ReplayedMachine? Rent(ReplayedPool pool, SpotChoice? move, int now, TimeSpan left) => pool.For(
+        move ?? rule.ChoiceAt(At(now, left), left),
+        now,
+        () => rule.ZoneFor(pool, WorkOf(left), SpotCase.At(now), isMove: move is not null));
 
     private void MayLeaveOnDemand(ReplayedPool pool, int now)
     {
         if (Saved == 0) return;
-        var left = Left(Saved);
-        if (rule.Pauses(At(now), Left(_ran)) || (pool.Spot?.JoinsAt <= now && rule.GoesBack(At(now), left))) Stop(_ran);
-        else if (rule.WantsSpot(At(now), left)) pool.For(SpotChoice.Only, now);
+        var (left, at) = (Left(Saved), At(now, Left(Saved)));
+        if (rule.Pauses(at, Left(_ran)) || (pool.Spot?.JoinsAt <= now && rule.GoesBack(at, left))) Stop(_ran);
+        else if (rule.WantsSpot(at, left)) Rent(pool, SpotChoice.Only, now, left);
     }
 
     /// <summary>The run time that is left as the region counts it, with this much of the attempt kept.</summary>

@@ -8,6 +8,18 @@ internal class SpotRule(SpotDeadline policy)
 {
     protected SpotDeadline Policy => policy;
 
+    /// <summary>False: the program reports no progress, so time is kept back for a wrong estimate.</summary>
+    public bool HasReports { get; init; } = true;
+
+    /// <summary>The zone to ask for spot next; null: none.</summary>
+    public virtual int? ZoneFor(ReplayedPool pool, SpotWork work, DateTimeOffset now, bool isMove)
+    {
+        var offers = pool.Offers(now);
+        var whole = new SpotPolicy(policy, offers, static (_, _) => default, work, now);
+        var next = isMove ? whole.MoveFrom(offers[^1]) : whole.Decide().Rents.FirstOrDefault(offer => offer.IsOpen);
+        return next is { IsSpot: true } ? offers.IndexOf(next) : null;
+    }
+
     public virtual SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) => policy.ChoiceAt(now, left);
 
     public virtual bool GoesBack(DateTimeOffset now, TimeSpan left) => policy.GoesBack(now, left);
@@ -23,6 +35,9 @@ internal class Greedy(SpotDeadline policy) : SpotRule(policy)
 {
     public override SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) =>
         now < Policy.LastSpotStart(left) ? SpotChoice.Await : SpotChoice.Never;
+
+    public override int? ZoneFor(ReplayedPool pool, SpotWork work, DateTimeOffset now, bool isMove) =>
+        pool.LikeliestZone(now);
 
     public override bool GoesBack(DateTimeOffset now, TimeSpan left) => false;
 

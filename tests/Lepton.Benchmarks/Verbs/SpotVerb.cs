@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Lepton.Benchmarks.Spot;
+using Lepton.Benchmarks.Spot.Regions;
 using Lepton.Scheduling.Queueing.Spot;
 
 namespace Lepton.Benchmarks.Verbs;
@@ -9,6 +10,9 @@ internal static class SpotVerb
 {
     private static readonly Option<string> Folder =
         new("--data") { Required = true, Description = "folder with the traces of \"Can't Be Late\"" };
+
+    private static readonly Option<bool> InRegions =
+        new("--regions") { Description = "jobs that may run in several regions; --data has the traces of SkyNomad" };
 
     private static readonly Option<bool> Choose =
         new("--choose") { Description = "tries the policy's parameters on the earlier half of the traces instead" };
@@ -22,6 +26,7 @@ internal static class SpotVerb
     private static readonly (string Name, Func<SpotDeadline, SpotCase, SpotRule> Of)[] s_rules =
     [
         ("lepton", (policy, _) => new SpotRule(policy)),
+        ("lepton-without-progress-reports", (policy, _) => new SpotRule(policy) { HasReports = false }),
         ("uniform-progress", (policy, job) => new UniformProgress(policy, job)),
         ("greedy", (policy, _) => new Greedy(policy)),
     ];
@@ -30,7 +35,7 @@ internal static class SpotVerb
     {
         var command = new Command("spot", "Cost and lateness of jobs with a deadline on spot machines")
         {
-            Folder, Choose, IdleFor,
+            Folder, InRegions, Choose, IdleFor,
         };
         command.SetAction(Run);
         return command;
@@ -39,6 +44,14 @@ internal static class SpotVerb
     private static void Run(ParseResult parse)
     {
         var (chooses, idleFor) = (parse.GetValue(Choose), TimeSpan.FromSeconds(parse.GetValue(IdleFor)));
+        if (parse.GetValue(InRegions))
+        {
+            var report = new RegionReport(RegionTraces.Read(parse.GetValue(Folder)!));
+            if (chooses) report.TryParameters();
+            else report.Print();
+            return;
+        }
+
         var cases = new SpotTraces(parse.GetValue(Folder)!).Cases(isLater: !chooses);
         var least = cases.ToDictionary(job => job, Hindsight.LeastUsd);
         if (chooses) TryParameters(least, idleFor);

@@ -41,6 +41,23 @@ public sealed class CommandProviderTests : IDisposable
         Assert.NotEqual(ProviderOutcome.Ok, Assert.IsType<ProviderAnswer>(reply).Outcome);
     }
 
+    [Theory]
+    [InlineData("""[{"type": "p5", "zone": "a", "spotUsdPerHour": 1.25}]""", "p5 a 1250000")]
+    [InlineData("""[null, {"type": "p5", "spotUsdPerHour": 2}, {"type": "p5", "spotUsdPerHour": 3}]""", "p5  2000000")]
+    [InlineData("""[{"type": "p5", "spotUsdPerHour": "1"}, {"type": "p5", "spotUsdPerHour": -1}, {}]""", "")]
+    [InlineData("""[{"type": "p5", "spotUsdPerHour": 1e999}]""", "")]
+    [InlineData("7", null)]
+    public async Task A_list_may_report_spot_prices_and_never_fails_for_them(string prices, string? read)
+    {
+        var text = $$"""{"outcome": "ok", "machines": [], "prices": {{prices}}}""";
+
+        var reply = await Running("""printf '%s' "$0" """, text).List(_order.Scope, CancellationToken.None);
+
+        var list = Assert.IsType<MachineList>(reply).SpotPrices;
+        var said = list.OrEmpty().Select(price => $"{price.Type} {price.Zone} {price.UsdMicrosPerHour}");
+        Assert.Equal(read, list.IsDefault ? null : string.Concat(said));
+    }
+
     [Fact]
     public async Task A_command_that_repeats_its_request_does_not_give_the_invitation_away()
     {

@@ -37,6 +37,19 @@ public sealed class Ec2ProviderTests(Moto moto) : ProviderContract, IClassFixtur
     }
 
     [Fact]
+    public async Task Spot_prices_are_read_once_in_ten_minutes()
+    {
+        var (now, type) = (DateTimeOffset.UnixEpoch.AddYears(57), Orders.Of(Scope, "gpu-1").Offer.Type);
+
+        var prices = await Provider.SpotPrices([type], now, CancellationToken.None);
+        var again = await Provider.SpotPrices([type], now.AddMinutes(9), CancellationToken.None);
+
+        Assert.Contains(prices, price => price.Type == type && price.Zone == Orders.Zone);
+        Assert.Equal(prices, again);
+        Assert.Equal("DescribeSpotPriceHistory", Assert.Single(Ec2.Proxy.Seen).Request["Action"]);
+    }
+
+    [Fact]
     public async Task A_spot_instance_has_the_user_data_and_never_comes_back()
     {
         var order = Orders.Of(Scope, "gpu-1", market: Market.Spot);

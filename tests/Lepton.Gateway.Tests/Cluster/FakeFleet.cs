@@ -237,6 +237,10 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
     Task<ImmutableArray<PredictedSpeed>> ILedgerGrain.Speeds(SpentQuery query, int most) => Task.FromResult(Speeds);
 
+    public ImmutableArray<QuotedCost> Quotes { get; set; } = [];
+
+    Task<ImmutableArray<QuotedCost>> ILedgerGrain.Quotes(SpentQuery query, int most) => Task.FromResult(Quotes);
+
     /// <summary>What is seen of a grain; null: its key is none.</summary>
     public Inspection? Seen { get; set; }
 

@@ -25,6 +25,17 @@ public sealed class FeedbackTests
     }
 
     [Fact]
+    public async Task Grades_quotes_by_what_their_jobs_have_cost()
+    {
+        var job = new QuotedCost(FakeFleet.Job, "fit", FakeFleet.Noon, 10e6, 20e6, 30e6, FakeFleet.Noon, Paid: 11e6);
+        _fleet.Quotes = [job, job with { Paid = 25e6 }, job with { Paid = 31e6 }];
+
+        var quotes = (await _fleet.Client().GetFeedbackAsync(FakeFleet.Noon, owner: "us-east")).Quotes!;
+
+        Assert.Equal((3, 1.5, 1, 1), (quotes.Jobs, quotes.MedianError, quotes.WithinLikely, quotes.AboveCeiling));
+    }
+
+    [Fact]
     public async Task Tells_how_far_off_start_times_were_and_for_which_work_most()
     {
         _fleet.Starts = [Wait("fit", 10, 8), Wait("fit", 20, 16), Wait("eval", 10, 40)];

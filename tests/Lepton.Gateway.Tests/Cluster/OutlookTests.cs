@@ -37,6 +37,26 @@ public sealed class OutlookTests
     }
 
     [Fact]
+    public async Task A_job_with_a_deadline_is_stored_with_its_quote_and_accepted_with_warnings()
+    {
+        var spec = Spec[..^1] + ""","deadline":"2099-01-01T00:00:00Z","budget":{"maxUsd":5}}""";
+        var quote = new JobQuote(8e6, 10e6, 20e6, [30e6], FakeFleet.Noon);
+        _fleet.Outlook = (region, _) =>
+            Says(region, PendingReason.BehindInQueue) with { Quote = quote, DeadlineRisk = "it ends late" };
+        var job = JobIds.FromKey(FakeFleet.East, TenantId.Default, "tasks", "k");
+        _fleet.Answer(Address.Of(job), message => message is SubmitJob ? new JobAccepted(job, 1, false) : null!);
+
+        var outlook = await _fleet.Client().DryRunAsync(spec);
+        var accepted = await _fleet.Client().SubmitAsync(spec, new SubmitOptions("k"));
+
+        Assert.Equal((10m, 20m, 30m), (outlook.Quote!.ExpectedUsd, outlook.Quote.LikelyUsd, outlook.Quote.CeilingUsd));
+        Assert.Equal(outlook.Quote, accepted.Quote);
+        Assert.Equal(quote, _fleet.Asked.Select(a => a.Message).OfType<SubmitJob>().Single().Spec.Quote);
+        Assert.Contains("budget: $5.00 is below the expected cost of $10.00.", accepted.Notes!.Value);
+        Assert.Contains(accepted.Notes.Value, note => note.StartsWith("deadline: it ends", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_gang_gets_its_total_cost_by_model_and_the_note_on_a_mix()
     {
         var gang = """

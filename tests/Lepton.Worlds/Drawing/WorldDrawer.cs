@@ -65,7 +65,7 @@ internal sealed partial class WorldDrawer
         var drawn = 0;
         var settings = new FleetSettingsDrawer(
             _draw, (region, sections) => DrawFile([], region, sections, $"fleet's file {drawn++}"));
-        return _seed % 5 == 0 ? settings.Into(world) : world;
+        return _seed % 5 == 0 ? settings.Into(world) : _seed % 10 == 7 ? new SpotDrawer(_draw).Into(world) : world;
     }
 
     /// <summary>The first nodes of two regions have different GPU models.</summary>

@@ -11,6 +11,9 @@ internal sealed class WorldRun
 {
     private const double QuietSeconds = 300;
 
+    /// <summary>A pool with default times waits 15 minutes for a machine that never joins.</summary>
+    private const double LongestIdleSeconds = 1_500;
+
     private readonly World _world;
     private readonly SimulatedFleet _fleet;
     private readonly CommandRunner _runner = new();
@@ -178,6 +181,13 @@ internal sealed class WorldRun
             var live = _fleet.LiveJobs.Select(job => ($"{job.Job}", $"{job.Job} has not ended"));
             var (entity, text) = ending.Stuck().Concat(live).FirstOrDefault();
             if (_fleet.Finding is null) simulation.Violate(Rules.EverythingEnds, $"After its cancel, {text}", entity);
+            return;
+        }
+
+        if (!_fleet.RunUntil(() => !simulation.Cloud!.Running.Any(), LongestIdleSeconds) && _fleet.Finding is null)
+        {
+            var left = simulation.Cloud!.Running.First();
+            simulation.Violate(Rules.NoMachineLeaks, $"Long after all work, {left} runs.", left.Name);
             return;
         }
 

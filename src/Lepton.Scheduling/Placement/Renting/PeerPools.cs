@@ -45,10 +45,16 @@ internal sealed class PeerPools(RegionId region, ImmutableArray<RentableType> to
         term => (term.By == DomainLevel.Region || term is { Kind: NearKind.Near, Census.Everywhere: > 0 })
             && !term.MayHoldIn(peer, members));
 
+    /// <summary>Whether all its ready nodes are machines of offers that the task's deadline has not chosen.</summary>
+    public static bool HasOnlyOtherMachines(Peer peer, TaskShape shape) =>
+        shape.Offers is { } chosen && peer.Pools is { Told: var types }
+        && peer.Summary!.ReadyNodes <= types.Sum(type => type.Joined)
+        && !types.Any(type => type.Joined != 0 && chosen.Allows(peer.Region, type.Node));
+
     public static bool IsOverBudget(Peer peer, TaskShape shape) =>
         Fitting(peer, shape).All(one => one.Type.IsOverBudget);
 
-    /// <summary>See <see cref="RentBook.PriceOf"/>.</summary>
+    /// <summary>See <see cref="RentBook"/>.</summary>
     public static long? PriceOf(Peer peer, TaskShape shape, int members) => Fitting(peer, shape)
         .Where(one => one.Type.IsOpen)
         .Min(one => one.Type.UsdMicrosPerHour * (((members - 1) / Math.Max(1, NodeFit.MostOn(shape, one.Node))) + 1));
@@ -59,7 +65,7 @@ internal sealed class PeerPools(RegionId region, ImmutableArray<RentableType> to
 
     private static Capacity Times(Capacity one, int times) => new(one.MilliCpu * times, one.MemoryBytes * times);
 
-    private static IEnumerable<(RentableType Type, NodeEntry Node)> Fitting(Peer peer, TaskShape shape) =>
+    public static IEnumerable<(RentableType Type, NodeEntry Node)> Fitting(Peer peer, TaskShape shape) =>
         peer.Pools is { } pools && shape.Allows(peer.Region)
         && Abilities.Cover(Abilities.OfSilo(peer.Summary!), shape.Rules.Needs.OfSilo)
             ? pools._types.Where(one =>

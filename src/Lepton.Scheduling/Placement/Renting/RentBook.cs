@@ -16,6 +16,7 @@ internal sealed class RentBook
     private readonly Dictionary<string, PoolLimits> _limits = new(StringComparer.Ordinal);
     private ImmutableArray<PoolSettings> _pools = [];
     private List<LearntType> _learnt = [];
+    private List<SpotPrice> _prices = [];
     private RegionId _region;
 
     public ImmutableArray<RentableNode> All { get; private set; } = [];
@@ -48,13 +49,19 @@ internal sealed class RentBook
     {
         _states.Clear();
         foreach (var state in states) _states.Add(state.Name, state);
-        var (told, learnt) = (Told, _learnt);
+        var (told, learnt, prices) = (Told, _learnt, _prices);
+        _prices = [.. states.SelectMany(state => state.SpotPrices.OrEmpty())];
         (At, _learnt) = (now, [.. states.SelectMany(state => state.Learnt).Where(l => RentableNode.IsFresh(l, now))]);
-        Count(isNew: !learnt.SequenceEqual(_learnt));
+        Count(isNew: !learnt.SequenceEqual(_learnt) || !prices.SequenceEqual(_prices));
         return !told.AsSpan().SequenceEqual(Told.AsSpan());
     }
 
     public PoolState StateOf(string pool) => _states.GetValueOrDefault(pool) ?? new PoolState(pool);
+
+    /// <summary>The hourly price of a node's machine; null: it is of no pool.</summary>
+    public long? PriceOf(NodeSpec? node) => _pools.IsEmpty || MachineOffer.Of(node) is not { } offer
+        ? null
+        : StateOf(offer.Pool).PriceOf(_pools.FirstOrDefault(one => one.Name == offer.Pool)?.TypeOf(offer.Type), offer);
 
     /// <summary>The machines that all pools pay for.</summary>
     public IEnumerable<RentedMachine> Paid => _states.Values.SelectMany(pool => pool.Machines).Where(m => m.IsPaid);
@@ -97,20 +104,29 @@ internal sealed class RentBook
             _fitting.Clear();
         }
 
-        var owned = _pools.ToDictionary(
-            pool => pool.Name, pool => StateOf(pool.Name).Machines.Count(m => m.Phase == MachinePhase.Joined));
+        var joined = Paid.Where(machine => machine.Phase == MachinePhase.Joined).ToList();
+        var owned = joined.CountBy(machine => machine.Offer.Pool).ToDictionary();
+        var ofOffer = joined.CountBy(machine => machine.Offer).ToDictionary();
         ImmutableArray<RentableType> told =
         [
-            .. All.Select(one => new RentableType(
-                one.Node.Spec!,
-                one.Pool.Max,
-                owned[one.Pool.Name],
-                LimitsOf(one).Allows(one.Offer, 1, one.UsdMicrosPerHour))
-            {
-                UsdMicrosPerHour = one.UsdMicrosPerHour,
-                IsOverBudget = !LimitsOf(one).IsWithinBudget(one.UsdMicrosPerHour),
-            }),
+            .. from one in All
+               let record = StateOf(one.Pool.Name).Spot.FirstOrDefault(spot => spot.Offer == one.Offer)
+               let isOpen = LimitsOf(one).Allows(one.Offer, 1, one.UsdMicrosPerHour)
+               select new RentableType(one.Node.Spec!, one.Pool.Max, owned.GetValueOrDefault(one.Pool.Name), isOpen)
+               {
+                   UsdMicrosPerHour = one.UsdMicrosPerHour,
+                   IsOverBudget = !LimitsOf(one).IsWithinBudget(one.UsdMicrosPerHour),
+                   JoinWithin = one.Pool.JoinWithin,
+                   JoinsAfter = one.JoinsAfter,
+                   IdleFor = one.Pool.IdleFor,
+                   Joined = ofOffer.GetValueOrDefault(one.Offer),
+                   LifeHours = record is null ? null : Rounded(record.LifeHours),
+                   EmptyAt = record?.EmptyAt,
+               },
         ];
         if (!told.AsSpan().SequenceEqual(Told.AsSpan())) Told = told.IsEmpty ? default : told;
     }
+
+    /// <summary>Rounds to steps of 19 %.</summary>
+    private static double Rounded(double hours) => Math.Pow(2, Math.Round(Math.Log2(hours) * 4) / 4);
 }

@@ -27,7 +27,8 @@ internal sealed record RentableNode(
         from zone in type.Zones.OrEmpty().DefaultIfEmpty("")
         let offer = new MachineOffer(pool.Name, type.Name, zone, market)
         let spec = SpecOf(type, offer, IsFresh(learnt, now) ? learnt!.Node : null)
-        select new RentableNode(pool, offer, Empty(region, spec), type.PriceIn(market)!.Value, learnt?.JoinedAfter);
+        let price = state.PriceOf(type, offer)!.Value
+        select new RentableNode(pool, offer, Empty(region, spec), price, learnt?.JoinedAfter);
 
     /// <summary>How many such machines so many tasks need.</summary>
     public int MachinesFor(TaskShape shape, int tasks)
@@ -37,10 +38,12 @@ internal sealed record RentableNode(
     }
 
     /// <summary>The best way of a shape on such a machine, narrowed to its model; null if there is none.</summary>
-    public DeviceWay? WayOf(TaskShape shape) => (
+    public DeviceWay? WayOf(TaskShape shape) => WayOf(shape, Node);
+
+    public static DeviceWay? WayOf(TaskShape shape, NodeEntry machine) => (
         from way in shape.Ways
-        from devices in Node.Devices.Groups
-        where DeviceFit.CouldEverFit(way.Ask, Node, devices)
+        from devices in machine.Devices.Groups
+        where DeviceFit.CouldEverFit(way.Ask, machine, devices)
         select (DeviceWay?)way.Of(devices.Looks.Kind, devices.Looks.Model)).FirstOrDefault();
 
     public static bool IsFresh(LearntType? learnt, DateTimeOffset now) => now - learnt?.At < s_learntFor;

@@ -3,7 +3,7 @@ using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Scheduling.Queueing.Spot;
 
-/// <summary>Decides between spot and on demand for a task that must have ended by a certain time.</summary>
+/// <summary>Says how long a task that must have ended by a certain time can afford spot.</summary>
 /// <remarks>
 /// <b>Input</b> the time and the run time that is left, counted from the newest checkpoint. <b>Output</b> wait for
 /// spot, take either market, or take no spot. Waiting uses slack, and so does every preemption. The task waits only
@@ -25,6 +25,18 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
 
     /// <summary>A move back to spot pays only while more work is left than this many restarts take.</summary>
     public double WorthRestarts { get; init; } = 2;
+
+    /// <summary>The limit rises over about this part of the work that is left.</summary>
+    public double Scale { get; init; } = 0.07;
+
+    /// <summary>A move must save so many times what it costs.</summary>
+    public double MoveHurdle { get; init; } = 8;
+
+    /// <summary>The same for a move from on demand to an offer that was never rented.</summary>
+    public double ReturnHurdle { get; init; } = 2;
+
+    /// <summary>The usual time from the start of an attempt until it computes.</summary>
+    public TimeSpan Loading { get; init; } = KeptRun.Loading;
 
     /// <summary>A restart is the grace, the wait for a machine, and the loading of the checkpoint.</summary>
     public static TimeSpan RestartOf(TimeSpan grace, TimeSpan joinWithin) =>
@@ -52,5 +64,5 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
         GoesBack(now + Restart, left) && GoesBack(now + Restart, left - Restart);
 
     /// <summary>A checkpoint is up to one interval old when its upload begins, and one more until the next.</summary>
-    private TimeSpan AtRisk(TimeSpan left) => CheckpointEvery is { } every && 2 * every < left ? 2 * every : left;
+    public TimeSpan AtRisk(TimeSpan left) => CheckpointEvery is { } every && 2 * every < left ? 2 * every : left;
 }

@@ -107,6 +107,15 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
             case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
             case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;
+            case NoteRent note:
+                if (_row is not null && !(_row.Paid?.At >= note.Paid.At && _row.Paid.UsdMicros >= note.Paid.UsdMicros))
+                {
+                    _row = _row with { Paid = note.Paid };
+                    effects.Save();
+                }
+
+                effects.Reply(call, _row is null ? Unknown() : Describe());
+                break;
             case TaskStalled stall:
                 _row = JobWebhooks.Call(_row, stall, now.At, effects);
                 effects.Reply(call, Ack.Done);
@@ -440,6 +449,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         Incidents = _row.Incidents,
         Webhooks = _row.Webhooks,
         TakesUpdates = true,
+        Paid = _row.Paid,
     };
 
     private Refused Unknown() => new(

@@ -24,7 +24,7 @@ internal sealed class Launching(PoolBook book, Retiring retiring)
     {
         // The region planned by a state that may have changed since.
         var (offer, count) = (wanted.Offer, wanted.Count);
-        if (rules.TypeOf(offer.Type)?.PriceIn(offer.Market) is not { } price) return;
+        if (book.State.PriceOf(rules.TypeOf(offer.Type), offer) is not { } price) return;
         if (!new PoolLimits(rules, book.State, now.At).Allows(offer, count, price)) return;
         string? batch = null;
         for (var i = 0; i < count; i++)
@@ -65,7 +65,7 @@ internal sealed class Launching(PoolBook book, Retiring retiring)
         why ??= new(
             machine.Offer.Market == Market.Spot ? ProviderOutcome.NoCapacity : ProviderOutcome.Refused,
             "The provider no longer lists it.");
-        retiring.GiveBack(machine, MachineEnd.Vanished, now);
+        retiring.GiveBackLost(machine, now);
         var answer = why with { Text = $"Machine {machine.Name} ended before it joined. {why.Text}" };
         CountFailedLaunch(machine, answer, rules, now, effects);
         if (why.Outcome == ProviderOutcome.Refused) Fail(rules, now, effects);
@@ -75,7 +75,7 @@ internal sealed class Launching(PoolBook book, Retiring retiring)
         RentedMachine machine, ProviderAnswer answer, PoolSettings rules, Moment now, Effects effects)
     {
         book.Change(state => state with { FailedLaunches = state.FailedLaunches + 1 });
-        if (answer.Outcome == ProviderOutcome.NoCapacity) Remember(machine.Offer, had: false);
+        if (answer.Outcome == ProviderOutcome.NoCapacity) book.Record(machine.Offer, one => one.After(false, now.At));
         if (Avoid(machine.Offer, answer.Outcome, answer.Text, rules, now))
         {
             var text = $"Pool {rules.Name} got no {machine.Offer} ({answer.Outcome}): {answer.Text}";
@@ -94,7 +94,7 @@ internal sealed class Launching(PoolBook book, Retiring retiring)
         if (machine.IsPending ? machine.Phase == MachinePhase.Wanted : machine.PaidUntil is null)
         {
             book.Change(state => state with { Launches = state.Launches + 1 });
-            Remember(machine.Offer, had: true);
+            book.Record(machine.Offer, one => one.After(had: true, now.At));
         }
 
         if (machine.IsPending)
@@ -182,13 +182,5 @@ internal sealed class Launching(PoolBook book, Retiring retiring)
         var avoided = new AvoidedOffer(offer, outcome, why, now.At + rules.AvoidFor);
         book.Change(state => state with { Avoided = others.Add(avoided) });
         return isNew;
-    }
-
-    private void Remember(MachineOffer offer, bool had)
-    {
-        if (offer.Market != Market.Spot) return;
-        var before = book.State.Spot.FirstOrDefault(record => record.Offer == offer) ?? new SpotRecord(offer, 0, 0);
-        var next = before.After(had);
-        book.Change(state => state with { Spot = state.Spot.Remove(before).Add(next) });
     }
 }

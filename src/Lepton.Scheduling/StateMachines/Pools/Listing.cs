@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 
@@ -21,6 +22,7 @@ internal sealed class Listing(PoolBook book, Launching launching, Retiring retir
         if (asked != _open) return;
         (_open, _next) = (null, now.At + rules.ListEvery);
         book.Change(state => state with { ListedAt = asked.AskedAt });
+        if (!list.SpotPrices.IsDefault) Reprice(list.SpotPrices, rules, now);
 
         // Providers list a change only after a while.
         var sure = asked.AskedAt - (rules.ListEvery * 2);
@@ -41,7 +43,7 @@ internal sealed class Listing(PoolBook book, Launching launching, Retiring retir
             var (machine, why) = (book.Find(name)!, reasons[name].FirstOrDefault());
             if (why is null && machine.Since >= sure) continue;
             if (machine.Phase == MachinePhase.Launched) launching.Lose(machine, why, rules, now, effects);
-            else if (machine.Phase == MachinePhase.Joined) retiring.GiveBack(machine, MachineEnd.Vanished, now);
+            else if (machine.Phase == MachinePhase.Joined) retiring.GiveBackLost(machine, now);
         }
     }
 
@@ -59,7 +61,7 @@ internal sealed class Listing(PoolBook book, Launching launching, Retiring retir
         }
 
         var offer = known?.Offer ?? listed.Offer ?? new MachineOffer(rules.Name, "", "", Market.OnDemand);
-        var price = known?.UsdMicrosPerHour ?? rules.TypeOf(offer.Type)?.PriceIn(offer.Market)
+        var price = known?.UsdMicrosPerHour ?? book.State.PriceOf(rules.TypeOf(offer.Type), offer)
             ?? rules.Types.Max(type => type.UsdMicrosPerHour ?? type.SpotUsdMicrosPerHour) ?? 0;
         var since = known?.Since ?? now.At;
         book.Put(
@@ -72,5 +74,22 @@ internal sealed class Listing(PoolBook book, Launching launching, Retiring retir
             now.At);
         var text = $"Pool {rules.Name} has found machine {listed.Name}, which it did not know, and ends it when empty.";
         book.Tell("PoolMachineFound", EventLevel.Warning, text, now, effects);
+    }
+
+    /// <summary>A provider bills the spot machines that run at its current price too.</summary>
+    private void Reprice(ImmutableArray<SpotPrice> reported, PoolSettings rules, Moment now)
+    {
+        ImmutableArray<SpotPrice> prices =
+        [
+            .. reported.Where(price => rules.TypeOf(price.Type) is { SpotUsdMicrosPerHour: not null } type
+                && (price.Zone == "" || type.Zones.IsDefaultOrEmpty || type.Zones.Contains(price.Zone))),
+        ];
+        if (prices.SequenceEqual(book.State.SpotPrices.OrEmpty())) return;
+        book.Change(state => state with { SpotPrices = prices });
+        foreach (var machine in book.State.Machines.Where(one => one is { IsPaid: true, Offer.Market: Market.Spot }))
+        {
+            var price = book.State.PriceOf(rules.TypeOf(machine.Offer.Type), machine.Offer);
+            book.Put(machine with { UsdMicrosPerHour = price ?? machine.UsdMicrosPerHour }, now.At);
+        }
     }
 }

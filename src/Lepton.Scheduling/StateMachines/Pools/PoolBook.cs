@@ -40,6 +40,14 @@ internal sealed class PoolBook(PoolState stored, UsageTally? ledger)
         if (next != _state) (_state, _hasChanged) = (next, true);
     }
 
+    /// <summary>Changes what is known of an offer, if that is a spot offer.</summary>
+    public void Record(MachineOffer offer, Func<SpotRecord, SpotRecord> change)
+    {
+        if (offer.Market != Market.Spot) return;
+        var before = _state.Spot.FirstOrDefault(record => record.Offer == offer) ?? new SpotRecord(offer, 0, 0);
+        Change(state => state with { Spot = state.Spot.Remove(before).Add(change(before)) });
+    }
+
     /// <summary>Whether something has changed since this was last asked.</summary>
     public bool TakeChange()
     {
@@ -98,6 +106,7 @@ internal sealed class PoolBook(PoolState stored, UsageTally? ledger)
             SpentUsdMicros = state.SpentUsdMicros + cost,
             IdleUsdMicros = state.IdleUsdMicros + (isIdle ? cost : 0),
         });
+        Record(before.Offer, record => record with { Hours = record.Hours + (now - from).TotalHours });
         if (before.UsdMicrosPerHour - (isIdle ? 0 : before.UsedUsdMicrosPerHour) is > 0 and var unpaid)
         {
             var key = new UsageKey("", _state.Name, isIdle ? UsageKinds.Idle : UsageKinds.Unused, "", default);

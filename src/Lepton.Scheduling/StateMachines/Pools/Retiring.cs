@@ -19,6 +19,13 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
         if (machine.Phase <= MachinePhase.Joined) book.Move(machine with { End = why }, MachinePhase.Draining, now.At);
     }
 
+    /// <summary>The machine has gone by itself. A spot machine counts as reclaimed.</summary>
+    public void GiveBackLost(RentedMachine machine, Moment now)
+    {
+        if (machine.Phase <= MachinePhase.Joined) book.Record(machine.Offer, record => record.Reclaimed(now.At));
+        GiveBack(machine, MachineEnd.Vanished, now);
+    }
+
     /// <summary>Ends all machines, whatever runs on them.</summary>
     public void WindDown(Moment now)
     {
@@ -44,7 +51,7 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
         machine = book.Find(node.Name)!;
         if (node.Phase == NodePhase.Lost && machine.Offer.Market == Market.Spot)
         {
-            GiveBack(machine, MachineEnd.Vanished, now);
+            GiveBackLost(machine, now);
         }
         else if (node.IsRemoved)
         {

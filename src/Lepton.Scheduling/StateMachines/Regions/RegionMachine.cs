@@ -15,6 +15,7 @@ using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning;
 using Lepton.Scheduling.StateMachines.Regions.Pools;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
+using Lepton.Scheduling.StateMachines.Regions.Spot;
 using Lepton.Scheduling.StateMachines.Regions.State;
 
 namespace Lepton.Scheduling.StateMachines.Regions;
@@ -65,6 +66,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly NewSettings _newSettings;
     private readonly RoomOffers _offers;
     private readonly TaskMoves _moves;
+    private readonly SpotPlanner _spot;
     private readonly Prefetcher _prefetcher;
     private readonly CopyBuyer _buyer;
     private readonly WorkReporter _reporter;
@@ -113,8 +115,7 @@ public sealed class RegionMachine : IStateMachine
         var (together, roomWords) = (new GangTrial(_state, searches), new RoomWords(_state, searches));
         _offers = new RoomOffers(_state, _state.Placed, searches, _commit, expiry, _prefetcher, together);
         _moves = new TaskMoves(_state, _commit, _offers);
-        var movable = new Movable(_state);
-        _buyer = new CopyBuyer(_state);
+        (_spot, _buyer, var movable) = (new(_state, _commit, _moves), new CopyBuyer(_state), new Movable(_state));
         _reporter = new WorkReporter(_state, movable, new ReservedNodes(_state, searches), _buyer);
         _planned = new PlannedMoves(_state, _reporter, movable, _moves);
         _local = new LocalMoves(_state, searches, movable);
@@ -152,11 +153,8 @@ public sealed class RegionMachine : IStateMachine
         _tenure.StartedAt = now.At;
         _restarts.Begin((RegionRow?)own, scanned.OfType<NodeRow>().Any(), now);
         effects.Save();
-        var isStandIn = _state.Buddies.IsStandIn;
-        if (!isStandIn)
-        {
-            effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
-        }
+        var (isStandIn, claim) = (_state.Buddies.IsStandIn, new ClaimOwnership(_self, _tenure.Epoch));
+        if (!isStandIn) effects.Send(Address.Seat(_self), claim, SendMode.UntilAnswered);
         _state.Peers.Restart(now.At);
         _leases.Restore(now);
         _shares.Restore(now);
@@ -231,7 +229,10 @@ public sealed class RegionMachine : IStateMachine
         {
             case JobReady ready: _jobs.TakeReady(ready, call, now, effects); break;
             case Withdraw withdraw: effects.Reply(call, _jobs.TakeOut(withdraw, now, effects)); break;
-            case JobClosed closed: effects.Reply(call, _jobs.Forget(closed.Job, now, effects)); break;
+            case JobClosed closed:
+                _spot.Close(closed.Job, now, effects);
+                effects.Reply(call, _jobs.Forget(closed.Job, now, effects));
+                break;
             case TaskWaits waits: effects.Reply(call, _tasks.TakeWaits(waits, now, effects)); break;
             case TaskSettled settled:
                 _stalls.Settling(settled.Task, now, effects);
@@ -277,6 +278,7 @@ public sealed class RegionMachine : IStateMachine
             case ReleaseCopy ask: effects.Reply(call, _state.Copies.Store.Take(ask, now, effects)); break;
             case ExpireCopies ask: effects.Reply(call, _state.Copies.Store.Take(ask, now, effects)); break;
             case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now, effects)); break;
+            case AskMachines ask: effects.Reply(call, _spot.Host.Take(ask, now)); break;
             case TakeSettings take:
                 effects.Reply(call, _newSettings.Take(take, now, effects));
                 _shares.Review(now, effects);
@@ -313,6 +315,7 @@ public sealed class RegionMachine : IStateMachine
             case RenewBuddyLease renew: _buddyLeases.TakeAnswer(to.Region, renew, reply, now, effects); break;
             case ClaimList or BidList when reply is Ack: _pass.Claims.Acknowledged(to, sent); break;
             case KeepRoom room: _moves.TakeAnswer(to.Region, room, reply, now, effects); break;
+            case AskMachines or NoteRent: _spot.TakeAnswer(to.Region, sent, reply, now, effects); break;
             case Prefetch when reply is PrefetchState state: _state.Prefetches.Take(state, now, effects); break;
             case SubmitJob copy: _state.Copies.Jobs.TakeAnswer(copy, reply, now, effects); break;
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;
@@ -355,7 +358,9 @@ public sealed class RegionMachine : IStateMachine
             if (_state.Usage.IsStale(now.At)) _budgets.Follow(now, effects);
             _pools.ForgetGone();
             _quarantines.Follow(now, effects);
+            _spot.BeforePass(now);
             _pass.Run(now, effects);
+            _spot.AfterPass(now, effects);
             Inspection.Note(_pass);
             if (_quarantines.Next is { } ends) _agenda.PlanBy(ends);
             _budgets.Expect(now);
@@ -376,15 +381,9 @@ public sealed class RegionMachine : IStateMachine
     private void TakeSeatAnswer(ClaimOwnership claim, Reply reply, Moment now, Effects effects)
     {
         _restarts.Remember(reply);
-        if (claim.Region != _self || claim.OwnerEpoch != _tenure.Epoch) return;
-        if (_tenure.Standing == Standing.Replaced) return;
-        if (reply is not SeatState)
-        {
-            _tenure.Replace();
-            return;
-        }
-
-        Confirm(now, effects);
+        if (claim.Region != _self || claim.OwnerEpoch != _tenure.Epoch || _tenure.Standing == Standing.Replaced) return;
+        if (reply is SeatState) Confirm(now, effects);
+        else _tenure.Replace();
     }
 
     private void Confirm(Moment now, Effects effects)

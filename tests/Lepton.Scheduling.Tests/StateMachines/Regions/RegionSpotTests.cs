@@ -168,7 +168,8 @@ public sealed class RegionSpotTests
         Tell(Spot, SpotNode, Full);
         Tell(OnDemand, Rented);
 
-        Assert.Matches("it waits for spot until .*13:46:40", Why.Evidence);
+        // It keeps back a tenth of the five hours, because no report confirms the estimate.
+        Assert.Matches("it waits for spot until .*13:16:40", Why.Evidence);
     }
 
     [Fact]
@@ -244,7 +245,12 @@ public sealed class RegionSpotTests
         _region.Ask(new TaskRuns(Some.Attempt(), OnDemand, _region.Now));
         Assert.Empty(Rents(new("p")));
         _region.Ask(new TaskSaved(Some.Attempt(), _region.Pass(TimeSpan.FromMinutes(10)).Now));
-        _region.Pass(TimeSpan.FromMinutes(1));
+        for (var asked = 0; asked < 6; asked++)
+        {
+            _ = Rents(new("p"));
+            _region.Pass(10 * Second);
+        }
+
         Assert.Equal([Market.Spot], Rents(new("p")));
         Assert.False(_region.HasWaiting<StopMember>());
     }

@@ -91,6 +91,16 @@ function Whole({ of, paid, judged }: { of: Feedback; paid: number; judged: numbe
             {percent(of.speeds.medianError, 1)}
           </Card>
         )}
+        {of.quotes && (
+          <>
+            <Card title="Quote error" note={`median of ${many(of.quotes.jobs, "job")}`}>
+              {of.quotes.medianError === undefined ? "unknown" : percent(of.quotes.medianError, 1)}
+            </Card>
+            <Card title="Within the likely cost" note={`${count(of.quotes.aboveCeiling)} above the ceiling`}>
+              {percent(of.quotes.withinLikely, of.quotes.jobs)}
+            </Card>
+          </>
+        )}
         <Card title="Plans that paid off" note={<Link href="/rebalancing">All plans</Link>}>
           {judged > 0 ? `${paid} / ${judged}` : "none yet"}
         </Card>

@@ -3,7 +3,7 @@ import { Prose } from "../parts/Prose";
 import { Start } from "../parts/Start";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
-import { count, demand, duration, many, sentence, usd } from "../parts/words";
+import { clock, count, demand, duration, many, sentence, usd } from "../parts/words";
 import type { Place } from "./Editor";
 
 const verdicts: Record<string, string> = {
@@ -23,6 +23,12 @@ export function OutlookView({ of }: { of: Outlook }) {
         {of.refusedFor
           ? <Prose text={sentence(of.refusedFor)} />
           : `${many(of.tasks, "task")} in the queue ${of.queue}, owned by ${of.owner}.`}
+        {of.quote && (
+          <p>
+            Expected cost {usd(of.quote.expectedUsd)}, likely at most {usd(of.quote.likelyUsd)}. It costs at most{" "}
+            {usd(of.quote.ceilingUsd)} and ends by {clock(of.quote.latestEnd)} if {of.quote.conditions}.
+          </p>
+        )}
         {of.notes && (
           <ul>
             {of.notes.map((note) => (

@@ -58,6 +58,7 @@ internal sealed class Explanations(
             {
                 Jobs = ProgressViews.OfJobs(_state, ask.Tasks, now), Placements = JobPlacements.Of(_state, ask.Tasks),
                 Starts = starts.OfJobs(ask.Tasks, now),
+                Deadline = ask.Tasks is [var only] ? DeadlineOutlook.OfJob(_state, only.Job, now) : null,
             };
         }
 

@@ -51,9 +51,8 @@ internal sealed class ModelOutlooks(ISpeedView state, GangModels gangs)
         TimeSpan? run = !isUntried && state.Estimator.SecondsLeft(work, on, now.At) is { } seconds and < int.MaxValue
             ? TimeSpan.FromSeconds(Math.Round(seconds, 1))
             : null;
-        var price = HourlyPrice.Of(option.Shape, state.Settings.Prices, option.Packed(1), 1)
-            ?? state.Ledger.Rentable.Fitting(option.Shape)
-                .Min(offer => (long?)offer.UsdMicrosPerHour / NodeFit.MostOn(option.Shape, offer.Node));
+        var byBook = HourlyPrice.Of(option.Shape, state.Settings.Prices, option.Packed(1), 1);
+        var price = HourlyPrice.OrOfPools(byBook, option.Shape, state.Settings.Prices, state.Ledger);
         return new(option.Model, run, price, speed.Basis.ToString(), speed.Runs);
     }
 }

@@ -84,8 +84,11 @@ internal sealed class OutlookWriter(
             outlooks.Add(Merge(ask, kind, i, own.Own, own.Outlook, now));
         }
 
+        var (quote, risk) = DeadlineOutlook.OfSubmit(_state, ask.Spec, now);
         return new Outlooks(_self, outlooks.MoveToImmutable())
         {
+            Quote = quote,
+            DeadlineRisk = risk,
             RefusedFor = Jobs.JobOutputs.Unlisted(new JobId(_self, "job"), ask.Spec, _state.Settings)?.Text,
         };
     }
@@ -216,11 +219,12 @@ internal sealed class OutlookWriter(
         }
 
         if (!never) start = WithPools(start, verdict, shape, template.GangLeast, _ledger, now);
+        var byBook = HourlyPrice.Of(shape, HourlyPrice.For(shape, _state.Settings.Prices), pools);
         return (verdict with { IsLasting = never }, new RegionOutlook(
             region with { Reason = verdict.Reason, Evidence = verdict.Evidence },
             [.. verdict.Next],
             !never,
-            HourlyPrice.Of(shape, HourlyPrice.For(shape, _state.Settings.Prices), pools),
+            HourlyPrice.OrOfPools(byBook, shape, _state.Settings.Prices, _ledger),
             NotBefore(start, template.StartAfter),
             learned?.Median ?? template.ExpectedRun,
             position.Ahead)

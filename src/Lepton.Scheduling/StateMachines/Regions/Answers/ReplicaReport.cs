@@ -23,7 +23,8 @@ internal sealed class ReplicaReport(IWorkView state, Explanations explanations)
     /// <summary>The hourly price of these replicas at today's prices; null: one of them has none.</summary>
     public long? PriceOf(ImmutableArray<JobId> replicas) => replicas.OrEmpty().SelectMany(_capacity.PlacedOf)
         .Aggregate((long?)0, (sum, placed) => sum + (placed.EntryIn(state.Ledger) is { } node
-            ? HourlyPrice.IfKnown(node, placed.Template.Demand.Capacity, placed.Devices.OrEmpty(), state.Settings)
+            ? HourlyPrice.IfKnown(
+                node, placed.Template.Demand.Capacity, placed.Devices.OrEmpty(), state.Settings, state.Ledger.Rentable)
             : 0));
 
     private PendingReplica Of(Overlay task, Moment now) => new(

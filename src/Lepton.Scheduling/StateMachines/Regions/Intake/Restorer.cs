@@ -82,6 +82,7 @@ internal sealed class Restorer(
         var progress = JobProgress.Of(row.Spec, tasks, row.Accepted, !row.Awaited.IsDefaultOrEmpty, row.Maps);
         var job = _queue.Add(row.Job, row.Spec, row.SubmittedAt);
         job.IsWithdrawn = row.CancelAsked;
+        job.Spot?.Meter?.Restore(row.Paid);
         _recounting.Watch(job, now);
         foreach (var index in row.CancelledIndexes.OrEmpty()) job.Move(index, TaskPlace.Withdrawn);
         var superseded = progress.Accepted.SelectMany(i => progress.OpenBeside(i)).ToHashSet();

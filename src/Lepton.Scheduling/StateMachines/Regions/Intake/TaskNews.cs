@@ -327,6 +327,7 @@ internal sealed class TaskNews(
         }
 
         _orders.End(task, effects, "found its node taken");
+        _state.Requests.Arrive(task);
         var claim = _state.Claims.Arrive(waits.Attempt);
         guestTable.Put(new Guest(waits.Attempt, waits.Run)
         {

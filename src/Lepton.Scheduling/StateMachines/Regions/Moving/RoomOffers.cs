@@ -26,11 +26,20 @@ internal sealed class RoomOffers(
     /// <returns><see cref="RoomKept"/>, or why there is none.</returns>
     public Reply Take(KeepRoom ask, Moment now, Effects effects)
     {
+        // Work that moves within the region takes its quota along.
+        var stays = state.Placed.Find(ask.Task) is { } placed && placed.Attempt == ask.WithinFrom && ask.WithinFrom > 0
+            && placed.Region == _self;
+        List<PlacedTask> leaving = stays ? state.MembersOf(state.Placed[ask.Task]) : [];
+        return state.WithoutCharges(leaving, () => Reserve(ask, stays, now, effects));
+    }
+
+    private Reply Reserve(KeepRoom ask, bool stays, Moment now, Effects effects)
+    {
         if (!state.Tenure.MayStart) return new Busy(_settings.ResendFirst);
         var (run, template) = (ask.Run, ask.Run.Template);
         var until = now.At + template.Grace + (_settings.NodeLease * 2);
         if (ask.IsRenewal && (state.Queue.Find(ask.Task) is { Run: not null, Claim: null }
-            || state.Placed.Find(ask.Task)?.Region == _self))
+            || (state.Placed.Find(ask.Task)?.Region == _self && !stays)))
         {
             return new RoomKept(until);     // The task has overtaken the message.
         }

@@ -193,12 +193,21 @@ internal sealed class TaskMoves(IMovingView state, Commit commit, RoomOffers off
         return refused ?? (Reply)Begun(placed, placed.Region);
     }
 
-    private KeepRoom RoomFor(MoveTask move, PlacedTask placed) => new(
-        SpeakerOf(placed), MoveTable.OnModel(RunOf(placed), placed.Shape, move.Model), placed.Gang?.Members.Length ?? 1)
+    private KeepRoom RoomFor(MoveTask move, PlacedTask placed)
     {
-        IsPlanned = move.Model is not null,
-        Replaces = move.Replaces,
-    };
+        var run = MoveTable.OnModel(RunOf(placed), placed.Shape, move.Model);
+        if (move.Offers is { } offers)
+        {
+            run = run with { Template = run.Template with { Spot = SpotChoice.Only, Offers = offers } };
+        }
+
+        return new(SpeakerOf(placed), run, placed.Gang?.Members.Length ?? 1)
+        {
+            IsPlanned = move.Model is not null,
+            Replaces = move.Replaces,
+            WithinFrom = placed.Region == move.To ? state.LeaderOf(placed).Attempt : 0,
+        };
+    }
 
     private bool MayMove(
         MoveTask move, [NotNullWhen(true)] out PlacedTask? placed, [NotNullWhen(false)] out Refused? refused)
@@ -218,7 +227,11 @@ internal sealed class TaskMoves(IMovingView state, Commit commit, RoomOffers off
             return new Refused(RefusalCode.NotOwner, $"Task {task} belongs to {task.Owner}: that region moves it.");
         }
 
-        if (placed.Region == move.To) return new Refused(RefusalCode.Conflict, $"Task {task} is in {move.To} already.");
+        if (placed.Region == move.To && move.Offers is null)
+        {
+            return new Refused(RefusalCode.Conflict, $"Task {task} is in {move.To} already.");
+        }
+
         if (StartGates.MustStay(state, placed))
         {
             return new Refused(

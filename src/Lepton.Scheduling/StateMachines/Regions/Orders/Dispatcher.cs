@@ -369,7 +369,7 @@ internal sealed class Dispatcher(IOrdersView state, PlacedTaskTable placedTable,
             Foretold = isSetup ? null : state.Foretold.Take(task),
             JudgesStart = state.FailedStarts.Judges(placed),
         };
-        order = HourlyPrice.Priced(order, choice, shape, state.Settings, hasBudget: job?.Spending is not null);
+        order = HourlyPrice.Priced(order, choice, shape, state.Settings, _ledger.Rentable, job?.Spending is not null);
         effects.Send(Address.Of(task, _self), order, SendMode.UntilAnswered);
     }
 

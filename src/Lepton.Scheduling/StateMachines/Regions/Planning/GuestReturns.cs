@@ -97,7 +97,9 @@ internal sealed class GuestReturns(IPlanningView state, Dispatcher orders, Never
         if (!fitsNever && takesClaims && _state.Reservations.IsActive(first)) return;
 
         // An owner that makes claims keeps the task's place in this queue, and has all other regions too.
-        var isShort = takesClaims && guest.Shape.Needs.IsEmpty && !_ledger.Rentable.FitsAnyRole(asked)
+        var pools = _ledger.Rentable;
+        var mayRent = asked.Offers is null ? pools.FitsAnyRole(asked) : pools.Serves(asked, members);
+        var isShort = (takesClaims || asked.Offers is not null) && guest.Shape.Needs.IsEmpty && !mayRent
             && _state.Peers.SilentAfter < _settings.DelegationLease;
         var until = guest.QueuedAt + (isShort ? _state.Peers.SilentAfter : _settings.DelegationLease);
         if (!fitsNever && (guest.Run!.Input?.IsFile() == true || now.At < until))

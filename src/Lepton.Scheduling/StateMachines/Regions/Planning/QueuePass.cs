@@ -52,8 +52,6 @@ internal sealed class QueuePass
     private readonly TeamTurns _teams;
     private readonly TaskFit _fit;
     private readonly SetupPass _setups;
-    private readonly SpotWaits _spot;
-    private readonly SpotReturns _toSpot;
     private readonly ShortestFirst _shortest;
     private readonly OwnersFirst _owners;
     private readonly ClaimPass _claims;
@@ -94,8 +92,6 @@ internal sealed class QueuePass
         _teams = new TeamTurns(state);
         _setups = new SetupPass(state, orders, searches, prefetcher, _budget);
         _fit = new TaskFit(state, searches, _chances, _setups);
-        _spot = new SpotWaits(state, commit);
-        _toSpot = new SpotReturns(state);
         _shortest = new ShortestFirst(state, searches);
         _owners = new OwnersFirst(state, searches.Victims);
         _requests = new ReservationRequests(state, searches, commit, Never);
@@ -135,7 +131,6 @@ internal sealed class QueuePass
         _ledger.UpdateTimeLeft(now.At);
         _state.BadNodes.BeginPass(now.At);
         _setups.Begin(now, effects);
-        _spot.Follow(now);
         _claims.Begin(now);
         _shortest.Rank(now);
         if (_queue.BeginPass(now.At, _runTimes.Model) is { } start) _agenda.WakeFor(start);
@@ -190,7 +185,6 @@ internal sealed class QueuePass
         _gangs.StartElastic(isWhole: _budget.Left > 0, now, effects);
         _growth.Run(_budget, now, effects);
         if (_budget.Left > 0) _commit.Apply(_gangGrowth.Nominate(now), now, effects);
-        if (_budget.Left > 0) _commit.Apply(_toSpot.Nominate(now), now, effects);
         _returns.SendHomeless(now, effects);
         _claims.End(isWhole: _budget.Left > 0, now, effects);
         _shortest.End();

@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Filters;
 using Lepton.Scheduling.Placement.Renting;
+using Lepton.Scheduling.Queueing.Spot;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.State;
 
@@ -43,6 +44,9 @@ internal sealed class GrowthPlan(ISpeedView state, List<Bin> bins, DateTimeOffse
     /// <summary>The names of the pools' machines whose room is counted on.</summary>
     public HashSet<string> Needed { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>What the work of each deadline's order has got.</summary>
+    public Dictionary<OrderId, (OfferChoice For, MachineSupply Supply)> Supplies { get; } = [];
+
     /// <param name="claim">The want for which a pool gives up machines. No want behind it rents from that pool.</param>
     public void Make(List<Want> wants, (Want Want, string Pool)? claim)
     {
@@ -75,6 +79,21 @@ internal sealed class GrowthPlan(ISpeedView state, List<Bin> bins, DateTimeOffse
             if (!Awaited.TryGetValue(who, out var known)) Awaited.Add(who, known = []);
             if (_counted.Add((who, bin))) known.Add(coming);
         }
+
+        if (want.Order is { } id) NoteSupply(id, want.Shape.Offers!, [.. _packing.BinsAfter(before)]);
+    }
+
+    /// <summary>The gangs of one group are wants of their own, and share an order.</summary>
+    private void NoteSupply(OrderId id, OfferChoice chosen, List<Bin> used)
+    {
+        var known = Supplies.GetValueOrDefault(id).Supply;
+        var isOpen = _rentable.All.Any(offer => chosen.MayRent(state.Self, offer.Node.Spec!) && May(offer, 1));
+        var phase = used.Exists(bin => bin.Coming is not null) ? SupplyPhase.Coming
+            : known?.Phase ?? (used.Count > 0 ? SupplyPhase.Ready : isOpen ? SupplyPhase.Unserved : SupplyPhase.Closed);
+        var price = used.Sum(bin => bin is { Machine: { PaidUntil: not null } machine, Node.Attempts: 0 }
+            ? machine.UsdMicrosPerHour
+            : 0);
+        Supplies[id] = (chosen, new(phase, price + (known?.UsdMicrosPerHour ?? 0)));
     }
 
     private void NoteShortfall(Want want)
@@ -244,7 +263,9 @@ internal sealed class GrowthPlan(ISpeedView state, List<Bin> bins, DateTimeOffse
 
     /// <summary>Of equal prices, the zone comes first that had spot most often, and else the one named first.</summary>
     private IEnumerable<RentableNode> Offers(Want want) => _rentable.Fitting(want.Shape)
-        .Where(offer => May(offer, 1) && !HasProvedUseless(offer, want) && (want.Leaves is null || offer.IsAllocation))
+        .Where(offer => want.Shape.Offers?.MayRent(state.Self, offer.Node.Spec!)
+            ?? (want.Leaves is null || offer.IsAllocation))
+        .Where(offer => May(offer, 1) && !HasProvedUseless(offer, want))
         .OrderByDescending(offer => _rentable.StateOf(offer.Pool.Name).Spot
             .FirstOrDefault(one => one.Offer == offer.Offer)?.Chance ?? 0.5);
 

@@ -37,7 +37,7 @@ internal static class NextAllocations
         }
 
         Want WantOf(PlacedTask placed) => new(
-            placed.Shape.Plain,
+            placed.Shape.Plain.Renting(null),
             state.QueueUsage.Find(state.QueueOf(placed.Task)),
             placed.Gang?.Members.Length ?? 1,
             IsGang: placed.Gang is not null)

@@ -60,7 +60,7 @@ internal sealed class PoolPlanner(IPoolsView state, RegionSearches searches, Com
             return;
         }
 
-        var wants = _ledger.Rentable.IsEmpty || state.Queue.Count + state.SpotWishes.Count == 0 ? [] : _wants.Find(now);
+        var wants = _ledger.Rentable.IsEmpty || state.Queue.Count + state.Requests.Count == 0 ? [] : _wants.Find(now);
         List<Want> all = [.. wants, .. NextAllocations.Find(state, machines, now)];
         var plan = new GrowthPlan(state, all.Count == 0 ? [] : Bins(machines), now.At);
         plan.Make(all, _replacement.ClaimAmong(wants));
@@ -77,18 +77,21 @@ internal sealed class PoolPlanner(IPoolsView state, RegionSearches searches, Com
 
         // What a machine that has just joined teaches of its type comes with the next question.
         var isLearning = machines.Exists(machine => machine.IsOnItsWay && Joined(machine) is not null);
+        if (!isLearning && state.Requests.Supply(plan.Supplies, machines)) state.Agenda.PlanSoon(now, effects);
         effects.Reply(call, new Growth(isLearning ? [] : [.. plan.Wanted], [.. nodes])
         {
             Strays = Strays(ask),
-            Unwanted = [.. machines.Select(Unwanted).OfType<RetireNode>()],
+            Unwanted = [.. machines.Select(machine => Unwanted(machine, plan)).OfType<RetireNode>()],
         });
     }
 
-    private RetireNode? Unwanted(RentedMachine machine) => _ledger.Find(IdOf(machine)) switch
+    private RetireNode? Unwanted(RentedMachine machine, GrowthPlan plan) => _ledger.Find(IdOf(machine)) switch
     {
         { Attempts: > 0 } => null,
         { TimeLeft.Ticks: <= 0, ScheduledDrain: null } => new(IdOf(machine), MachineEnd.WallTime),
         { ReplacedFor: not null } => new(IdOf(machine), MachineEnd.Replaced),
+        not null when state.Requests.WasLeft(machine.Name) && !plan.Needed.Contains(machine.Name) =>
+            new(IdOf(machine), MachineEnd.Replaced),
         _ => state.Tenure.Row.IsEvacuated ? new(IdOf(machine), MachineEnd.Evacuated) : null,
     };
 
@@ -173,7 +176,7 @@ internal sealed class PoolPlanner(IPoolsView state, RegionSearches searches, Com
         {
             Spec = machine.IsOnItsWay ? node.Spec : null,
             UnhealthySince = UnhealthySince(node),
-            UsedUsdMicrosPerHour = HourlyPrice.OfTaken(node, state.Settings),
+            UsedUsdMicrosPerHour = HourlyPrice.OfTaken(node, state.Settings, _ledger.Rentable),
         };
     }
 }

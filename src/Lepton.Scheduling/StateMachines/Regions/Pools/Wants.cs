@@ -1,6 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.Spot;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
@@ -12,8 +13,11 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 /// <param name="IsGang">They start together or not at all.</param>
 internal sealed record Want(TaskShape Shape, int Queue, int Tasks, bool IsGang)
 {
-    /// <summary>The first of them in the queue; null: they are running tasks that would return to spot.</summary>
+    /// <summary>The first of them in the queue; null: they still run, or wait at their owner.</summary>
     public TaskId? First { get; init; }
+
+    /// <summary>Set if their deadline has chosen their offers, and wants to hear what they get.</summary>
+    public OrderId? Order { get; init; }
 
     /// <summary>The work of the first of them; null if no speeds tell the offers apart for it.</summary>
     public Workload? Work { get; init; }
@@ -41,7 +45,7 @@ internal sealed class Wants(IPoolsView state, GangModels models)
 
     private readonly CapacityWaits _waits = new(state);
     private readonly List<Want> _wants = [];
-    private readonly Dictionary<(TaskShape, int, string?, SpeedSpec?), int> _alike = [];
+    private readonly Dictionary<(TaskShape, int, string?, SpeedSpec?, OrderId?), int> _alike = [];
 
     public List<Want> Find(Moment now)
     {
@@ -55,7 +59,11 @@ internal sealed class Wants(IPoolsView state, GangModels models)
             {
                 foreach (var wait in _waits.In(line, now))
                 {
-                    Add(wait.Among(state), queue, wait.Tasks, wait.IsGang, now, wait.First.Id);
+                    OrderId? order = wait is { Shape.Offers: not null, First.Group: { } group }
+                        ? new(new(group.Owner.Job, group.Group.First), IsMove: false)
+                        : null;
+                    var want = new Want(wait.Among(state), queue, wait.Tasks, wait.IsGang) { First = wait.First.Id };
+                    Add(want with { Order = order }, now);
                 }
 
                 if (ofClass.Look is { } look && !state.Ledger.Rentable.FitsAnyRole(look.Shape))
@@ -65,16 +73,31 @@ internal sealed class Wants(IPoolsView state, GangModels models)
             }
         }
 
-        foreach (var (shape, queue) in state.SpotWishes) Add(shape, queue, 1, isGang: false, now);
+        foreach (var ask in state.Requests.InOrder(now.At)) AddAsked(ask, now);
         return [.. _wants];
     }
 
-    private void Add(TaskShape shape, int queue, int tasks, bool isGang, Moment now, TaskId? first = null)
+    private void AddAsked(AskMachines ask, Moment now)
     {
+        var (run, template) = (ask.Run!, ask.Run!.Template);
+        if (state.QueueUsage.Find(run.Queue) is not (>= 0 and var queue)) return;
+        var shape = state.Neighbours.Among(TaskShape.OfGuest(run, state.Self), run.Tenant, ask.Task.Job, template);
+        var each = template.IsGang && !ask.IsMove ? Math.Min(ask.Tasks, template.GangLeast) : ask.Tasks;
+        var want = new Want(shape, queue, each, template.IsGang)
+        {
+            Order = new(ask.Task, ask.IsMove),
+            Leaves = ask.IsMove && state.Placed.Find(ask.Task)?.Region == state.Self ? [] : null,
+        };
+        for (var i = 0; i < ask.Tasks / each; i++) Add(want, now);
+    }
+
+    private void Add(Want want, Moment now)
+    {
+        var (shape, queue, tasks, isGang) = want;
         if (state.Admission.IsClosedTo(shape) || !state.Ledger.Rentable.FitsAnyRole(shape)) return;
-        if (first is { } task && !state.MayRentFor(task, shape, isGang ? tasks : 1)) return;
-        var work = first is { } id ? OfferRanking.WorkToRank(state, shape, id) : null;
-        var key = (shape, queue, work?.Key.Class, work?.Template.Speed);
+        if (want.First is { } task && !state.MayRentFor(task, shape, want.Members)) return;
+        var work = want.First is { } id ? OfferRanking.WorkToRank(state, shape, id) : null;
+        var key = (shape, queue, work?.Key.Class, work?.Template.Speed, want.Order);
         if (!isGang && _alike.TryGetValue(key, out var at))
         {
             _wants[at] = _wants[at] with { Tasks = _wants[at].Tasks + tasks };
@@ -82,7 +105,6 @@ internal sealed class Wants(IPoolsView state, GangModels models)
         }
 
         if (!isGang) _alike.Add(key, _wants.Count);
-        var awaited = models.Awaited(shape, queue, isGang ? tasks : 1, now);
-        _wants.Add(new Want(shape, queue, tasks, isGang) { First = first, Work = work, Models = awaited });
+        _wants.Add(want with { Work = work, Models = models.Awaited(shape, queue, want.Members, now) });
     }
 }

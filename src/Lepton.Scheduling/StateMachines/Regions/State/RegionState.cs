@@ -102,7 +102,9 @@ internal sealed class RegionState
 
     public LinkRates Links => field ??= new(this);
 
-    public List<(TaskShape Shape, int Queue)> SpotWishes { get; } = [];
+    public MachineRequests Requests => field ??= new(this);
+
+    public QuoteHistory Quotes { get; } = new();
 
     public Dictionary<FreshGroup, string> StalledArrays { get; } = [];
 

@@ -48,6 +48,16 @@ internal static class WorkQuestions
         return admitted;
     }
 
+    /// <summary>Answers a question as if these running tasks had returned their quota.</summary>
+    public static T WithoutCharges<T>(this IWorkView state, List<PlacedTask> leaving, Func<T> ask)
+    {
+        var charged = leaving.FindAll(placed => placed.Quota.Amounts is not null);
+        foreach (var one in charged) state.QueueUsage.QuotasOf(one.Shape).Release(one.Quota.Queue, one.Quota.Amounts!);
+        var answer = ask();
+        foreach (var one in charged) state.QueueUsage.QuotasOf(one.Shape).Charge(one.Quota.Queue, one.Quota.Amounts!);
+        return answer;
+    }
+
     /// <summary>Some node here, or a machine that a pool could rent, could fit it if it were empty.</summary>
     public static bool CouldEverFitHere(this IRoutingView state, TaskShape shape) =>
         state.Hopeless.CouldEverFitHere(shape) || state.Ledger.Rentable.Fitting(shape).Length > 0;

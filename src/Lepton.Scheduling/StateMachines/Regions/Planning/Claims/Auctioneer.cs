@@ -243,7 +243,8 @@ internal sealed class Auctioneer(
         var (claim, waiting) = (auction.Claim, state.Queue.Find(asker.Task));
         var isSame = claim.LastAttempt == (waiting?.LastAttempt ?? 0) && auction.Run.IsSurplus == isSurplus
             && (claim.LeastMembers, claim.MostMembers) == (asker.Members, most)
-            && (claim.Running is null ? auction.Shape.Spot == shape.Spot : auction.Winner is not null);
+            && (claim.Running is not null ? auction.Winner is not null
+                : auction.Shape.Spot == shape.Spot && Equals(auction.Shape.Offers, shape.Offers));
 
         // A restart whose host has declined would get a new auction, and the same award at the speed of the link.
         var isKept = auction.Winner is not null || auction.PatientUntil > now.At

@@ -58,7 +58,11 @@ internal sealed class IdleRegion
             ],
         });
         var states = pools.Select(pool => state.Ledger.Rentable.StateOf(pool.Name)).Select(one =>
-            new PoolState(one.Name) { Learnt = one.Learnt, Month = one.Month, SpentUsdMicros = one.SpentUsdMicros });
+            new PoolState(one.Name)
+            {
+                Learnt = one.Learnt, Month = one.Month, SpentUsdMicros = one.SpentUsdMicros,
+                SpotPrices = one.SpotPrices,
+            });
         _copy.Ledger.Rentable.Hear([.. states], now.At);
         foreach (var node in nodes) _copy.Ledger.AddIdle(node.Id, node);
     }

@@ -15,7 +15,7 @@ internal interface ICommittingView : IMoveView, INotesView;
 /// <summary>The most that a class of the folder <c>Contact</c> sees.</summary>
 internal interface IContactView : ISpeedView, IFailureView, IClaimView, ICopyView;
 
-/// <summary>The most that a class of the folder <c>Planning</c> sees.</summary>
+/// <summary>The most that a class of the folders <c>Planning</c> and <c>Spot</c> sees.</summary>
 internal interface IPlanningView : ISearchesView, IMoveView;
 
 /// <summary>The most that a class of the folder <c>Moving</c> sees.</summary>
