@@ -173,6 +173,12 @@ internal sealed class WorldRun
     private IEnumerable<Func<Task>> CancelAll() => _fleet.LiveJobs.Where(job => !job.CancelAsked).Select(
         job => new Func<Task>(() => _fleet.As(job.Job.Owner.Value).CancelJobAsync($"{job.Job}", new(Force: true))));
 
+    /// <summary>A pool may be told to keep idle machines for days.</summary>
+    private bool IsKeptLong(NodeId node) =>
+        _fleet.Simulation.SiloOf(node.Region).Files.SelectMany(file => file.Pools.OrEmpty()).Any(pool =>
+            node.Name.StartsWith($"{pool.Name}-", StringComparison.Ordinal)
+            && pool.IdleFor.TotalSeconds > QuietSeconds);
+
     private void AwaitEnd()
     {
         var (simulation, ending) = (_fleet.Simulation, new Ending(_fleet.Simulation));
@@ -184,9 +190,10 @@ internal sealed class WorldRun
             return;
         }
 
-        if (!_fleet.RunUntil(() => !simulation.Cloud!.Running.Any(), LongestIdleSeconds) && _fleet.Finding is null)
+        var machines = simulation.Cloud!.Running.Where(node => !IsKeptLong(node));
+        if (!_fleet.RunUntil(() => !machines.Any(), LongestIdleSeconds) && _fleet.Finding is null)
         {
-            var left = simulation.Cloud!.Running.First();
+            var left = machines.First();
             simulation.Violate(Rules.NoMachineLeaks, $"Long after all work, {left} runs.", left.Name);
             return;
         }
