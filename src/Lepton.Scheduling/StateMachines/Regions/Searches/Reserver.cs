@@ -33,6 +33,9 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
     /// <summary>A reservation has ended in this pass, so others may move to an earlier time.</summary>
     private bool HasGap => _calendar.Count < _countAtBegin;
 
+    /// <summary>Only other queues displace reservations. Without any, stricter rules just prevent backfill.</summary>
+    private bool HasOtherQueues => state.QueueUsage.Tree.Queues.Count() > 1;
+
     /// <summary>The first jobs that were overtaken, and have missed the start of their first reservation.</summary>
     /// <remarks>
     /// Queues that go earlier take reserved capacity, so a queue could start only small tasks. What a queue runs in
@@ -45,7 +48,7 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
         select one.Value.Task;
 
     /// <summary>Whether a job is overdue, and a task has left its nodes since its last turn.</summary>
-    public bool AwaitsTurn(TaskId task, int queue) => state.Reservations.Overdue.Contains(task)
+    public bool AwaitsTurn(TaskId task, int queue) => KeepsPlace(task)
         && !_firsts.ContainsKey(queue) && _firstsBefore.TryGetValue(task, out var first)
         && _calendar.TryGet(task, out var room) && AttemptsOn(room) < first.Attempts;
 
@@ -110,8 +113,8 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
         if (_calendar.TryGet(asker.Task, out var old))
         {
             // An overdue job must not leave the gap of a finished reservation to a later job.
-            var improves = _improves || (HasGap
-                && (state.Queue.LineOf(asker.Task)?.Rank < 0 || state.Reservations.Overdue.Contains(asker.Task)));
+            var improves = _improves
+                || (HasGap && (state.Queue.LineOf(asker.Task)?.Rank < 0 || KeepsPlace(asker.Task)));
             var nominations = old.Count != asker.Members ? [Nomination.ToRelease(asker.Task)]
                 : improves || old.Start < now.At.Ticks ? Improve(old) : [new(state.Reservations.Of(asker.Task))];
             foreach (var nomination in nominations) yield return nomination;
@@ -141,7 +144,7 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
         {
             var known = _firstsBefore.TryGetValue(asker.Task, out var first);
             var isOwned = state.QueueUsage.Quotas.Owns(asker.Queue, own.Total);
-            var promised = Math.Min(own.Start, (now.At + s_longestPromise).Ticks);
+            var promised = HasOtherQueues ? Math.Min(own.Start, (now.At + s_longestPromise).Ticks) : own.Start;
             if (!_firsts.TryGetValue(asker.Queue, out var ahead) || (isOwned && !ahead.IsOwned))
             {
                 first = known ? first : new(asker.Task, promised, isOwned, false);
@@ -163,9 +166,8 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
         IEnumerable<Nomination> Improve(NodeReservation before)
         {
             var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
-            var isOverdue = state.Reservations.Overdue.Contains(asker.Task);
             var next = _calendar.Improved(
-                asker.Task, now.At.Ticks, _times, MayUse, limits, PackWith(limits), keepsPlace: isOverdue);
+                asker.Task, now.At.Ticks, _times, MayUse, limits, PackWith(limits), keepsPlace: KeepsPlace(asker.Task));
             yield return new(state.Reservations.Of(asker.Task)! with { Nodes = next ?? before });
 
             if (Soonest(models, shape, asker, now) != shape) yield return Nomination.ToRelease(asker.Task);
@@ -207,12 +209,14 @@ internal sealed class Reserver(ISpeedView state, RegionSearches searches)
         return null;
     }
 
+    private bool KeepsPlace(TaskId task) => state.Reservations.Overdue.Contains(task) && HasOtherQueues;
+
     private int AttemptsOn(NodeReservation room) => room.Pieces.Sum(piece => _ledger.Nodes[piece.Node].Attempts);
 
     /// <summary>Whether a new reservation would start before an overdue one, and could delay it.</summary>
     /// <remarks>It could if the overdue job has yet to look at a gap, or if an owner could preempt the task.</remarks>
     private bool PassesOverdue(NodeReservation found, Asker asker) => state.Reservations.Overdue.Any(
-        task => _calendar.TryGet(task, out var late) && late.Start > found.Start
+        task => HasOtherQueues && _calendar.TryGet(task, out var late) && late.Start > found.Start
             && found.Pieces.Any(piece => late.CountOn(piece.Node) > 0)
             && ((HasGap && !_firsts.Values.Any(first => first.Task == task))
                 || (asker.Queue > QueueTree.Root && state.QueueUsage.Quotas.WouldBorrow(asker.Queue, found.Total))));
