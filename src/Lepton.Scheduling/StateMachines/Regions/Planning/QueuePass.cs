@@ -95,7 +95,7 @@ internal sealed class QueuePass
         _shortest = new ShortestFirst(state, searches);
         _owners = new OwnersFirst(state, searches.Victims);
         _requests = new ReservationRequests(state, searches, commit, Never);
-        _path = new RequestPath(state, searches, commit, _shortest, _requests, _teams);
+        _path = new RequestPath(state, searches, commit, _shortest, _requests, _teams, Never);
         var bidder = new Bidder(state, searches, commit, _path, _shortest, spare, Never);
         _claims = new ClaimPass(state, commit, _shortest, bidder, _owners);
         _gangs = new GangPass(

@@ -4,6 +4,7 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Committing;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Feasibility;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
 using Lepton.Scheduling.StateMachines.Regions.State;
 
@@ -13,7 +14,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 internal sealed class RequestPath(
     IPlanningView state, RegionSearches searches, Commit commit, ShortestFirst shortest,
     ReservationRequests reservations,
-    TeamTurns teams)
+    TeamTurns teams, Never never)
 {
     public Outcome Serve(ref Request request, IFit fit, Moment now, Effects effects)
     {
@@ -61,9 +62,15 @@ internal sealed class RequestPath(
     {
         var (shape, asker) = (request.Shape, request.By);
         var closed = request.Auction.IsBound ? state.Settings.Fleet : request.Closed;
-        return Yielding(shape, asker, closed, now)
-            ?? state.Picker.PickRenting(shape, asker.Members, request.Admitted is not null, closed, now.At);
+        if (Yielding(shape, asker, closed, now) is { } yielding) return yielding;
+        var mayRentHere = request.Admitted is not null && !RulesOutOwnPools(shape, asker, now);
+        return state.Picker.PickRenting(shape, asker.Members, mayRentHere, closed, now.At);
     }
+
+    /// <summary>An offer knows only its size, so it may fit work that the rules about neighbours never allow.</summary>
+    private bool RulesOutOwnPools(TaskShape shape, in Asker asker, Moment now) =>
+        shape.Neighbours is not null && !state.Ledger.Rentable.IsEmpty && shape.Allows(state.Self)
+        && never.Why(shape, Work.Of(state, shape, asker), now) is not null;
 
     /// <summary>A region that takes no claims from this one, and whose summary says that it would preempt.</summary>
     private Peer? Yielding(TaskShape shape, in Asker asker, ImmutableArray<RegionId> closed, Moment now)
