@@ -139,6 +139,24 @@ public sealed class SpotFleetTests
         Assert.Contains("after the deadline", risk, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(15, false)]
+    [InlineData(9, true)]
+    public void The_status_of_a_running_job_says_whether_its_date_is_at_risk(int hours, bool isAtRisk)
+    {
+        var (fleet, view) = (Fleet(east: _ => true, west: _ => true, hours), default(DeadlineView));
+        fleet.RunFor(TimeSpan.FromMinutes(1));
+        fleet.Submit(s_job, fleet.Spec());
+        fleet.RunFor(s_hour);
+
+        var question = new AskOverlay([new TaskId(s_job, 0)]) { OfJobs = true };
+        fleet.Ask(Address.Of(s_job.Owner), question, said => view = ((Overlays)said).Deadline);
+        fleet.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isAtRisk, view!.Risk is not null);
+        Assert.True(view.Paid!.UsdMicros > 0);
+    }
+
     private static TracedJob Job(Predicate<int> east, Predicate<int> west, int hours) => new(
         [new("e", s_east, 10, east, _ => 2), new("w", s_west, 10.5, west, _ => 3)],
         TimeSpan.FromMinutes(10),

@@ -40,6 +40,7 @@ internal static class OutlookView
         {
             print.Line($"QUOTE  {QuoteWords.Amounts(quote)}");
             print.Line($"       {QuoteWords.Conditions(quote)}");
+            print.Line("       the quote counts the pools of all regions, and replaces any cost above");
         }
 
         var budgets = outlook.Groups.SelectMany(group => group.Regions).Select(region => region.Budget);

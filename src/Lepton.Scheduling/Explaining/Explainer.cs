@@ -24,6 +24,7 @@ internal static class Explainer
         PendingReason.SpreadImpossible,
         PendingReason.QuotaExceeded,
         PendingReason.BudgetExhausted,
+        PendingReason.PriceAboveLimit,
         PendingReason.NoEligibleNode,
         PendingReason.OnHold,
         PendingReason.RegionUnreachable,

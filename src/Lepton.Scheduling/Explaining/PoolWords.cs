@@ -128,6 +128,14 @@ internal static class PoolWords
 
     private static Verdict NoType(Verdict nodes, TaskShape shape, RegionId self, RentBook pools)
     {
+        if (shape.Offers is not null && pools.Fitting(shape.Renting(null)).Length > 0)
+        {
+            return new(
+                PendingReason.PriceAboveLimit,
+                $"asked {Wording.Asked(shape.Demand)}; its deadline still allows cheaper machines than those of {self}",
+                "give it an earlier deadline, or set spot: never");
+        }
+
         if (pools.All.Where(o => NodeFit.IsLargeEnough(shape, o.Node)).ToList() is [var first, ..] large
             && large.TrueForAll(o => o.Node.Spec?.Takes(shape.Team) == false))
         {
