@@ -356,6 +356,7 @@ public sealed class TestCommandTests : IDisposable
         start.Environment["XDG_CACHE_HOME"] = At("cache");
         start.Environment["LEPTON_TEST_PYTHON"] = null;
         start.Environment["LEPTON_TEST_SEED"] = null;
+        start.Environment["LEPTON_TEST_JOBS"] = null;
         start.Environment["LeptonChecks"] = null;
         start.Environment["CI"] = _ci;
         using var process = Process.Start(start)!;
