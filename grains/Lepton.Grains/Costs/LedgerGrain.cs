@@ -160,7 +160,8 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         await ForEach(query, (task, job) =>
         {
             if (job is not { Phase: JobPhase.Succeeded, Spec.Quote: { } quote, Paid: { } paid }) return;
-            if (job.EndedAt is not { } at || at < query.From || at > query.To || jobs.ContainsKey(task.Task.Job)) return;
+            if (job.EndedAt is not { } at || at < query.From || at > query.To) return;
+            if (jobs.ContainsKey(task.Task.Job)) return;
             if (!task.Attempts.OrEmpty().Any(run => tally.Matches(task, job, run))) return;
             jobs[task.Task.Job] = new(
                 task.Task.Job, job.Spec.Name, at, quote.Expected, quote.Likely, quote.Ceiling, quote.LatestEnd,

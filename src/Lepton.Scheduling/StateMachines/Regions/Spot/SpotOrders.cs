@@ -17,7 +17,7 @@ internal sealed class SpotOrders(IPlanningView state, SpotHost host)
 
     private TimeSpan Beat => state.Settings.HeartbeatEvery;
 
-    /// <summary>An order of which nothing is heard for this long is given up.</summary>
+    /// <summary>An order expires if nothing is heard of it for this long.</summary>
     private TimeSpan Patience => state.Settings.NodeLease + state.Peers.SilentAfter;
 
     public void Drop(QueuedJob job, SpotOrder order)

@@ -33,7 +33,7 @@ internal sealed class SpotWaits(IPlanningView state, Commit commit, SpotOrders o
 
             if (group.Count + again.Count == 0) continue;
 
-            // A task that has just built its environment goes on to the machine that has it.
+            // A task that has just built its environment continues on the machine that has it.
             if (order is null && group.Template.Offers is { } before && again.Exists(one => IsBackFromSetup(one, now)))
             {
                 job.Spot.Stances[group.Group.First] = new(group.Template.Spot, SpotReason.Pending, now.At + Briefly);
