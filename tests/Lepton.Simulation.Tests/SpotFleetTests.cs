@@ -86,6 +86,31 @@ public sealed class SpotFleetTests
     }
 
     [Fact]
+    public void It_rents_on_demand_in_the_next_region_if_the_cheapest_has_no_quota_for_it()
+    {
+        var fleet = WithoutQuotaIn(s_east);
+
+        Run(fleet, fleet.Spec());
+
+        Assert.Equal(["west OnDemand"], Launches(fleet));
+    }
+
+    [Fact]
+    public void Its_owner_does_not_advise_to_wait_if_no_region_with_a_pool_has_quota_for_it()
+    {
+        var (fleet, why) = (WithoutQuotaIn(s_east, s_west), default(Explanation));
+        fleet.RunFor(TimeSpan.FromMinutes(1));
+        fleet.Submit(s_job, fleet.Spec());
+        fleet.RunFor(s_hour);
+
+        fleet.Ask(Address.Of(s_job.Owner), new ExplainTask(new(s_job, 0)), said => why = ((Explained)said).Explanation);
+        fleet.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(PendingReason.NoEligibleNode, why!.Reason);
+        Assert.DoesNotContain(why.Next, advice => advice.StartsWith("wait", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Two_jobs_share_pools_with_one_machine_each()
     {
         var fleet = new TracedFleet(
@@ -139,6 +164,19 @@ public sealed class SpotFleetTests
         Assert.Contains("after the deadline", risk, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_dry_run_names_the_offer_that_the_deadline_chooses()
+    {
+        var (fleet, evidence) = (Fleet(east: _ => true, west: _ => true), default(string));
+        fleet.RunFor(TimeSpan.FromMinutes(1));
+
+        var question = new AskOutlook(fleet.Spec(), []);
+        fleet.Ask(Address.Of(s_job.Owner), question, said => evidence = ((Outlooks)said).Tasks[0].Evidence);
+        fleet.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Matches(@"^its deadline chooses .* of east for \$2.00 an hour; it waits for spot until", evidence);
+    }
+
     [Theory]
     [InlineData(15, false)]
     [InlineData(9, true)]
@@ -167,8 +205,16 @@ public sealed class SpotFleetTests
     private static TracedFleet Fleet(Predicate<int> east, Predicate<int> west, int hours = 15) =>
         new(Job(east, west, hours));
 
+    private static TracedFleet WithoutQuotaIn(params RegionId[] regions)
+    {
+        QueueSettings none = new() { Name = "default", Quotas = [new("gpu", 0)] };
+        return new(
+            Job(_ => false, _ => false, 11),
+            file => regions.Contains(file.Region) ? file with { Queues = [none] } : file);
+    }
+
     private static List<string> Launches(TracedFleet fleet) =>
-        fleet.Cloud.Launches.ConvertAll(launch => $"{launch.Region} {launch.Offer.Market}");
+        [.. fleet.Cloud.Machines.Select(machine => $"{machine.Node.Region} {machine.Offer.Market}")];
 
     /// <summary>The job ends in time and within its ceiling, knows what it has cost, and leaves no machine.</summary>
     private static void Run(TracedFleet fleet, JobSpec spec)
@@ -176,7 +222,7 @@ public sealed class SpotFleetTests
         fleet.RunFor(TimeSpan.FromMinutes(1));
         fleet.Submit(s_job, spec);
         var job = fleet.Finish(s_job);
-        Assert.Equal((JobPhase.Succeeded, 0), (job.Phase, fleet.Cloud.Running));
+        Assert.Equal((JobPhase.Succeeded, 0), (job.Phase, fleet.Cloud.Running.Count()));
         Assert.InRange(fleet.Cloud.Usd * 1e6, 0, job.Spec.Quote!.Ceiling);
         Assert.InRange(job.Paid!.UsdMicros / 1e6 / fleet.Cloud.Usd, 0.9, 1.1);
     }

@@ -10,6 +10,12 @@ internal static class OutlookView
     {
         print.Line($"{outlook.Name}: {Words.Count(outlook.Tasks, "task")}, would be owned by {outlook.Owner}, queue {outlook.Queue}; nothing was submitted");
         if (outlook.RefusedFor is { } refusal) print.Line($"REFUSED  {refusal}");
+        if (outlook.Quote is { } quote)
+        {
+            print.Line($"QUOTE  {QuoteWords.Amounts(quote)}");
+            print.Line($"       {QuoteWords.Conditions(quote)}");
+        }
+
         foreach (var group in outlook.Groups)
         {
             var input = group.InputRegion is { } region ? $", input in {region}" : "";
@@ -34,13 +40,6 @@ internal static class OutlookView
             ShowModels(print, group);
             if (group.Outcome == SubmitOutlook.Starts) continue;
             for (var i = 0; i < group.Next.Length; i++) print.Line($"{(i == 0 ? "NEXT" : "    ")}   {group.Next[i]}");
-        }
-
-        if (outlook.Quote is { } quote)
-        {
-            print.Line($"QUOTE  {QuoteWords.Amounts(quote)}");
-            print.Line($"       {QuoteWords.Conditions(quote)}");
-            print.Line("       the quote counts the pools of all regions, and replaces any cost above");
         }
 
         var budgets = outlook.Groups.SelectMany(group => group.Regions).Select(region => region.Budget);

@@ -16,8 +16,8 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
     private readonly Dictionary<JobId, JobSpec> _jobs = [];
     private readonly HashSet<(RegionId Region, TaskId Task)> _guests = [];
 
-    /// <summary>The most machines that the owner of a job with a deadline has asked a region for.</summary>
-    private readonly Dictionary<(RegionId Region, TaskId Task, bool IsMove), int> _asked = [];
+    /// <summary>The newest request for machines that a region has taken, and those that have arrived since.</summary>
+    private readonly Dictionary<(RegionId Region, TaskId Task, bool IsMove), List<AskMachines>> _asked = [];
 
     private readonly HashSet<(JobId Job, int First)> _begun = [];
     private readonly HashSet<(JobId Job, string Queue)> _movedTo = [];
@@ -61,9 +61,13 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
             case MessageArrived { Message: Dispatch order }:
                 Begin(order.Run.Task);      // An outdated activation may have given it.
                 break;
-            case MessageArrived(var host, AskMachines ask, _):
-                var key = (host.Region, ask.Task, ask.IsMove);
-                _asked[key] = Math.Max(ask.Tasks, _asked.GetValueOrDefault(key));
+            case MessageArrived(var host, AskMachines { Leaves.IsDefaultOrEmpty: true } ask, _):
+                _asked.TryAdd((host.Region, ask.Task, ask.IsMove), []);
+                _asked[(host.Region, ask.Task, ask.IsMove)].Add(ask);
+                break;
+            case MessageAnswered(var host, AskMachines { Leaves.IsDefaultOrEmpty: true } ask, Ack or MachineSupply):
+                var asks = _asked[(host.Region, ask.Task, ask.IsMove)];
+                asks.RemoveRange(0, Math.Max(0, asks.FindIndex(one => ReferenceEquals(one, ask))));
                 break;
             case RowWritten { After.Value.Row: GuestRow guest } written:
                 _guests.Add((written.Region, guest.Attempt.Task));
@@ -121,7 +125,8 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
         var wanted = growth.Wanted.Sum(machines => machines.Count);
         var most = JobsOf(region).Where(job => !IsHeld(job, region, at)).Sum(job => MayWait(job, at, _ => true))
             + _guests.Count(g => g.Region == region && !IsHeld(g.Task.Job, region, at))
-            + _asked.Where(a => a.Key.Region == region && !IsHeld(a.Key.Task.Job, region, at)).Sum(a => a.Value);
+            + _asked.Where(a => a.Key.Region == region && !IsHeld(a.Key.Task.Job, region, at))
+                .Sum(a => a.Value.Max(ask => ask.Tasks));
         if (wanted <= most) return;
         Violate($"{region} wants {wanted} machines, and at most {most} tasks may start there.", region.Value);
     }

@@ -1,20 +1,20 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
-using Lepton.Simulation.Training;
+using Lepton.Simulation.World;
 
 namespace Lepton.Simulation.Renting;
 
-/// <summary>A provider whose spot stock and prices follow traces. It bills by the second, idle or not.</summary>
-internal sealed class TracedCloud
+/// <summary>The virtual cloud with spot stock and prices from traces. It bills by the second, idle or not.</summary>
+internal sealed class TracedCloud : VirtualCloud
 {
     private static readonly TimeSpan s_notice = TimeSpan.FromSeconds(30);
 
     private readonly TracedFleet _fleet;
     private readonly TracedJob _job;
-    private readonly OrderedDictionary<NodeId, Instance> _running = [];
-    private readonly HashSet<NodeId> _ever = [];
 
     public TracedCloud(TracedFleet fleet, TracedJob job)
+        : base(fleet.Queue)
     {
         (_fleet, _job) = (fleet, job);
         fleet.Queue.After(job.Tick.Ticks, NextTick);
@@ -23,93 +23,52 @@ internal sealed class TracedCloud
     /// <summary>What the machines that have ended and all egress have cost.</summary>
     public double Usd { get; set; }
 
-    public bool ReportsProgress { get; set; } = true;
+    private int Tick => (int)(_fleet.Queue.Now / _job.Tick.Ticks);
 
-    public List<(DateTimeOffset At, RegionId Region, MachineOffer Offer)> Launches { get; } = [];
+    protected override ProviderOutcome? RefusalOf(RegionId region, MachineOffer offer) =>
+        IsSoldOut(offer) ? ProviderOutcome.NoCapacity : null;
 
-    public int Running => _running.Count;
+    protected override MachineType TypeOf(RegionId region, MachineOffer offer) => _fleet.PoolOf(region).Types[0];
 
-    private int Tick => (int)((_fleet.Now.At - QuietFleet.Start).Ticks / _job.Tick.Ticks);
-
-    public Reply Answer(RegionId region, ProviderCall call)
-    {
-        if (call is LaunchMachine launch) return Launch(new(region, launch.Name), launch.Offer);
-        if (call is TerminateMachine order) End(new(region, order.Name));
-        return call switch
-        {
-            ListMachines => ListOf(region),
-            TerminateMachine => new ProviderAnswer(ProviderOutcome.Ok),
-            _ => Ack.Done,
-        };
-    }
-
-    private MachineList ListOf(RegionId region) => new(
+    protected override ImmutableArray<SpotPrice> PricesOf(RegionId region, string pool) =>
     [
-        .. from one in _running
-           where one.Key.Region == region
-           select new ListedMachine(one.Key.Name, null, one.Value.Offer),
-    ])
-    {
-        SpotPrices =
-        [
-            .. from zone in _job.Zones
-               where zone.Region == region
-               select new SpotPrice("one", zone.Name, (long)(zone.SpotUsd(Tick) * 1e6)),
-        ],
-    };
+        .. from zone in _job.Zones
+           where zone.Region == region
+           select new SpotPrice("one", zone.Name, (long)(zone.SpotUsd(Tick) * 1e6)),
+    ];
 
-    private ProviderAnswer Launch(NodeId node, MachineOffer offer)
+    protected override void Launched(CloudMachine machine) =>
+        BootAfter((TracedJob.ColdStart - KeptRun.Loading).Ticks, machine);
+
+    protected override (Action<TimeSpan> Notice, Action PowerOff) StartAgent(NodeId node, NodeSpec spec)
     {
-        if (_ever.Contains(node)) return new(ProviderOutcome.Ok);
-        var zone = _job.Zones.First(one => one.Name == offer.Zone);
-        if (offer.Market == Market.Spot && !zone.HasSpot(Tick)) return new(ProviderOutcome.NoCapacity);
-        var type = _fleet.PoolOf(node.Region).Types[0];
-        var spec = type.Node with
-        {
-            Devices = [type.Node.Devices[0] with { Uuid = node.Name }],
-            Labels = offer.LabelsOf(type),
-            IsSpot = offer.Market == Market.Spot,
-        };
-        var instance = new Instance(offer, zone, new(_fleet, _job, node, spec)) { PaidUntil = _fleet.Now.At };
-        _ever.Add(node);
-        _running.Add(node, instance);
-        Launches.Add((_fleet.Now.At, node.Region, offer));
-        _fleet.Queue.After((TracedJob.ColdStart - KeptRun.Loading).Ticks, () =>
-        {
-            if (_running.ContainsKey(node)) instance.Node.Boot();
-        });
-        return new(ProviderOutcome.Ok);
+        var agent = new TracedNode(_fleet, _job, node, spec);
+        agent.Boot();
+        return (agent.Notice, agent.PowerOff);
     }
+
+    protected override void Ended(CloudMachine machine, bool byPool)
+    {
+        var (zone, length) = (ZoneOf(machine.Offer), _job.Tick.Ticks);
+        for (var tick = (int)(machine.LaunchedAt / length); tick <= Tick; tick++)
+        {
+            var time = Math.Min(_fleet.Queue.Now, (tick + 1) * length) - Math.Max(machine.LaunchedAt, tick * length);
+            var price = machine.Offer.Market == Market.Spot ? zone.SpotUsd(tick) : zone.OnDemandUsd;
+            Usd += price * TimeSpan.FromTicks(time).TotalHours;
+        }
+    }
+
+    private TracedZone ZoneOf(MachineOffer offer) => _job.Zones.First(one => one.Name == offer.Zone);
+
+    private bool IsSoldOut(MachineOffer offer) => offer.Market == Market.Spot && !ZoneOf(offer).HasSpot(Tick);
 
     private void NextTick()
     {
-        foreach (var (node, instance) in _running)
+        foreach (var machine in Machines.Where(one => one.EndedAt is null && IsSoldOut(one.Offer)))
         {
-            Pay(instance, Tick - 1);
-            if (instance.Offer.Market != Market.Spot || instance.Zone.HasSpot(Tick)) continue;
-            instance.Node.Notice(s_notice);
-            _fleet.Queue.After(s_notice.Ticks, () => End(node));
+            Reclaim(machine, s_notice, hasNotice: true);
         }
 
         _fleet.Queue.After(_job.Tick.Ticks, NextTick);
-    }
-
-    private void End(NodeId node)
-    {
-        if (!_running.Remove(node, out var instance)) return;
-        Pay(instance, Tick);
-        instance.Node.PowerOff();
-    }
-
-    private void Pay(Instance instance, int tick)
-    {
-        var price = instance.Offer.Market == Market.Spot ? instance.Zone.SpotUsd(tick) : instance.Zone.OnDemandUsd;
-        Usd += price * (_fleet.Now.At - instance.PaidUntil).TotalHours;
-        instance.PaidUntil = _fleet.Now.At;
-    }
-
-    private sealed record Instance(MachineOffer Offer, TracedZone Zone, TracedNode Node)
-    {
-        public DateTimeOffset PaidUntil { get; set; }
     }
 }

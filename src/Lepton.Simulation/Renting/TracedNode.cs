@@ -82,7 +82,7 @@ internal sealed class TracedNode(TracedFleet fleet, TracedJob job, NodeId id, No
             {
                 Total = (long)job.Work.TotalSeconds, StepsPerSecond = 1, Startup = KeptRun.Loading,
             };
-            if (fleet.Cloud.ReportsProgress) agent.Progressed(process.Attempt, report);
+            agent.Progressed(process.Attempt, report);
             var bytes = (long)(job.CheckpointGb * 1e9);
             agent.Saved(process.Attempt, new($"{id.Region}/set:{step}", now.At, step, 1, bytes), fx);
         });

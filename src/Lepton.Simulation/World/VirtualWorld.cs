@@ -49,7 +49,7 @@ internal sealed class VirtualWorld : IWorldView
 
         Silos = [.. _silos.Values];
         Hosts = OwnHosts = [.. _hosts.Values];
-        Cloud = fleet.Rents ? new VirtualCloud(this) : null;
+        Cloud = fleet.Rents ? new FaultyCloud(this) : null;
         Client = new Client(this, index++, new SkewedClock(TimeSpan.Zero, 0), fleet);
         if (rates.FleetChangeEvery is not null)
         {
@@ -89,7 +89,7 @@ internal sealed class VirtualWorld : IWorldView
     /// <summary>Null: no region has pools.</summary>
     public PoolPlan? Pools => _fleet.Pools;
 
-    public VirtualCloud? Cloud { get; }
+    public FaultyCloud? Cloud { get; }
 
     public OneHolder Holders { get; }
 

@@ -56,8 +56,9 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
         : SpotChoice.Never;
 
     /// <summary>Whether a task that runs on demand stops for a spot node that has room for it now.</summary>
+    /// <remarks>The move is a start on spot, which <see cref="LastSpotStart"/> has counted.</remarks>
     public bool GoesBack(DateTimeOffset now, TimeSpan left) =>
-        CheckpointEvery is not null && left > WorthRestarts * Restart && now + Restart < LastSpotStart(left);
+        CheckpointEvery is not null && left > WorthRestarts * Restart && now < LastSpotStart(left);
 
     /// <summary>Whether the task would still go back when a spot machine that is rented now has come.</summary>
     public bool WantsSpot(DateTimeOffset now, TimeSpan left) =>

@@ -22,6 +22,9 @@ internal sealed class RegionReplay(TracedJob job, SpotDeadline deadline, bool ha
     private double _usd, _ceiling;
     private int _tick;
 
+    /// <summary>The run time that the spec states.</summary>
+    public TimeSpan Estimate { get; init; } = job.Work;
+
     private DateTimeOffset Now => DateTimeOffset.UnixEpoch + (job.Tick * _tick);
 
     /// <summary>The policy counts with a pool's default times, and not with the protocol's cold start.</summary>
@@ -35,7 +38,7 @@ internal sealed class RegionReplay(TracedJob job, SpotDeadline deadline, bool ha
 
     public RunOutcome Run()
     {
-        (var least, var onDemand, _ceiling) = new SpotCosts(deadline, Offers(), Carry, new(job.Work)).Quote();
+        (var least, var onDemand, _ceiling) = new SpotCosts(deadline, Offers(), Carry, new(Estimate)).Quote();
         var (expected, likely) = QuoteHistory.WithoutHistory(least, onDemand);
         for (; _tick < 2 * job.DeadlineTicks; _tick++)
         {
@@ -84,10 +87,13 @@ internal sealed class RegionReplay(TracedJob job, SpotDeadline deadline, bool ha
     {
         if (_on is not null && _cold > TimeSpan.Zero) return null;
         var (left, offers) = (job.Work - _done, Offers());
-        var work = SpotWork.Of(job.Work, _done, hasReports ? left : null, job.Tick * job.DeadlineTicks)! with
+        if (SpotWork.Of(Estimate, _done, hasReports ? left : null, job.Tick * job.DeadlineTicks) is not { } work)
         {
-            CheckpointIn = _region, Funds = new(_ceiling - _usd, left),
-        };
+            // Work that has exceeded its estimate takes no spot.
+            return _on is null ? offers.Where(offer => !offer.IsSpot).MinBy(offer => offer.UsdPerHour) : null;
+        }
+
+        work = work with { CheckpointIn = _region, Funds = new(_ceiling - _usd, work.Left) };
         var policy = new SpotPolicy(deadline, offers, Carry, work, Now);
         return _on is null
             ? policy.Decide().Rents.FirstOrDefault(offer => offer.IsOpen)

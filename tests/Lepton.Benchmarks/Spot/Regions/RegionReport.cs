@@ -21,6 +21,7 @@ internal sealed class RegionReport(List<TracedRun> runs)
             Print(set.Key, [.. set], job => Replay(job, false), ("machines", false), ("progress_reports", false));
         }
 
+        foreach (var percent in (int[])[5, 10]) PrintLowEstimates(percent);
         var paper = runs.FindAll(run => s_onMachines.Contains(run.Set));
         Print("hostile", [.. paper.SelectMany(Hostile)], job => Replay(job), ("machines", false));
         foreach (var set in paper.GroupBy(run => run.Set)) Print(set.Key, [.. set], OnMachines, ("machines", true));
@@ -67,9 +68,22 @@ internal sealed class RegionReport(List<TracedRun> runs)
         fleet.RunFor(TimeSpan.FromMinutes(1));
         fleet.Submit(id, spec);
         var row = fleet.Finish(id);
-        if (fleet.Cloud.Running > 0) throw new InvalidOperationException("A machine was left behind.");
+        if (fleet.Cloud.Running.Any()) throw new InvalidOperationException("A machine was left behind.");
         var (quote, isLate) = (row.Spec.Quote!, row.Phase != JobPhase.Succeeded);
         return new(fleet.Cloud.Usd, isLate, quote.Expected / 1e6, quote.Likely / 1e6, quote.Ceiling / 1e6);
+    }
+
+    /// <summary>The work takes longer than its estimate, and the program reports no progress.</summary>
+    private void PrintLowEstimates(int percent)
+    {
+        var jobs = runs.Where(run => run.Set != Choose && !run.Set.StartsWith("paper-", StringComparison.Ordinal))
+            .Select(run => run.Job).ToList();
+        var late = jobs.AsParallel().Count(job => new RegionReplay(job, RegionReplay.DeadlineOf(job), hasReports: false)
+        {
+            Estimate = job.Work / (1 + (percent / 100.0)),
+        }.Run().IsLate);
+        (string, JsonNode?)[] labels = [("more_work_percent", percent), ("runs", jobs.Count)];
+        Figure.Print("spot", "late_with_low_estimate", late, "runs", labels);
     }
 
     private double LeastUsd(TracedJob job) =>

@@ -23,8 +23,8 @@ public sealed class SpotDeadlineTests
     }
 
     [Theory]
-    [InlineData(10, 600, 534, true)]
-    [InlineData(10, 600, 535, false)]
+    [InlineData(10, 600, 549, true)]
+    [InlineData(10, 600, 550, false)]
     [InlineData(10, 20, 0, false)]
     [InlineData(null, 60, 0, false)]
     public void It_goes_back_with_slack_checkpoints_and_enough_work_left(int? every, int left, int minute, bool goes)

@@ -12,12 +12,13 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
 {
     private readonly SpotPlans _plans = new(state, now);
 
-    public static (JobQuote? Quote, string? Risk) OfSubmit(ISearchesView state, JobSpec spec, Moment now)
+    public static Outlooks AddTo(Outlooks said, ISearchesView state, JobSpec spec, Moment now)
     {
-        if (!HasDeadline(spec)) return default;
+        if (!HasDeadline(spec)) return said;
         var job = new QueuedJob(state.Nobody, spec.Name, spec with { Quote = null }, now.At, new(state.Settings.Fleet));
         var outlook = new DeadlineOutlook(state, job, now);
-        return (outlook.Quote(), outlook.Risk());
+        said = said with { Quote = outlook.Quote(), DeadlineRisk = outlook.Risk() };
+        return said.Quote is null ? said : said with { Tasks = [.. said.Tasks.Select(outlook.WithChoice)] };
     }
 
     public static DeadlineView? OfJob(ISearchesView state, JobId id, Moment now) =>
@@ -26,6 +27,16 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
             : null;
 
     private static bool HasDeadline(JobSpec spec) => spec.Groups.Any(group => group.Template.Deadline is not null);
+
+    /// <summary>A region names its own cheapest machine, which the deadline may never take.</summary>
+    private TaskOutlook WithChoice(TaskOutlook tasks)
+    {
+        var group = job.Groups.First(one => one.Name == tasks.Group);
+        return tasks.Reason == PendingReason.InsufficientCapacity
+            && _plans.PolicyOf(new(group, group.Group.First))?.Decide() is { Takes: [_, ..] } stance
+                ? tasks with { Evidence = SpotWords.OfDryRun(stance, group.Group) }
+                : tasks;
+    }
 
     /// <summary>Null unless pools could run some group, and each such group has a price on demand.</summary>
     private JobQuote? Quote()

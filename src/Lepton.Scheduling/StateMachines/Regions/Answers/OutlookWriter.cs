@@ -84,13 +84,11 @@ internal sealed class OutlookWriter(
             outlooks.Add(Merge(ask, kind, i, own.Own, own.Outlook, now));
         }
 
-        var (quote, risk) = DeadlineOutlook.OfSubmit(_state, ask.Spec, now);
-        return new Outlooks(_self, outlooks.MoveToImmutable())
+        var said = new Outlooks(_self, outlooks.MoveToImmutable())
         {
-            Quote = quote,
-            DeadlineRisk = risk,
             RefusedFor = Jobs.JobOutputs.Unlisted(new JobId(_self, "job"), ask.Spec, _state.Settings)?.Text,
         };
+        return DeadlineOutlook.AddTo(said, _state, ask.Spec, now);
     }
 
     public Reply Admit(AskAdmission ask) =>

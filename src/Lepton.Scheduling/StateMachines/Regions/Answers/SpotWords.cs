@@ -42,6 +42,14 @@ internal static class SpotWords
             : explained;
     }
 
+    /// <summary>What the deadline would choose for tasks that are not submitted yet.</summary>
+    public static string OfDryRun(SpotStance stance, TaskGroup group)
+    {
+        var first = stance.Rents is [var rent, ..] ? rent : stance.Takes![0];
+        var market = group.Template.Spot == SpotChoice.Never ? "" : $"; {Market(stance)}";
+        return $"its deadline chooses {Name(first)}{market}";
+    }
+
     private static Explained With(Explanation said, IEnumerable<string?> more) =>
         new(said with { Evidence = string.Join("; ", more.Prepend(said.Evidence).OfType<string>()) });
 

@@ -56,7 +56,8 @@ internal sealed class SpotReturns(IPlanningView state, TaskMoves moves, SpotOrde
                     order.Until = policy.AwaitsUntil;
                     if (order.Supply.Phase == SupplyPhase.Ready) Move(members, order.Offer.Region, order.Choice);
                 }
-                else if (NodesFor(plans, unit, members, asksPeers) is { } region)
+                else if (policy.Deadline.WantsSpot(now.At, plans.WorkOf(unit)!.Left)
+                    && NodesFor(plans, unit, members, asksPeers) is { } region)
                 {
                     Move(members, region, OfferChoice.None);
                 }

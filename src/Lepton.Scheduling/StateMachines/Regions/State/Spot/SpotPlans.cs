@@ -54,7 +54,7 @@ internal sealed class SpotPlans(ISearchesView state, Moment now)
         shape = state.Neighbours.Among(shape, job.Spec.Tenant, job.Job, group.Group.Template);
         var work = new Workload(group.Learns, group.Group.Template, WorkDone.None);
         var closed = state.BadRegions.Avoid(
-            state.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), shape, job.Job, members);
+            state.Refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), shape, job.Job, members).AddRange(Unfit(group));
         var isOwn = !closed.IsEmpty || shape.Neighbours is not null || state.Ranking.MayRank(work);
         var key = (shape, job.Spec.Queue, members, LanesOf(group), isOwn ? group : null);
         if (!_shared.TryGetValue(key, out var supply))
@@ -149,6 +149,11 @@ internal sealed class SpotPlans(ISearchesView state, Moment now)
         ? !state.Admission.IsClosedTo(shape) && (state.QueueUsage.Find(job.Spec.Queue) is not (>= 0 and var queue)
             || state.Admission.Beyond(shape, queue, members) is null)
         : state.Peers.Find(region) is { Summary: not null };
+
+    /// <summary>The regions that have sent a task of the group back because they could never run it.</summary>
+    private IEnumerable<RegionId> Unfit(FreshGroup group) => AgainOf(group)
+        .SelectMany(task => state.Refusals.Standing(task, now))
+        .Where(refusal => refusal.FitsNever).Select(refusal => refusal.Region).Distinct();
 
     private SpotFunds? FundsOf(FreshGroup group)
     {
