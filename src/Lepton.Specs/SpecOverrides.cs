@@ -122,7 +122,12 @@ public static class SpecOverrides
     private static SpecNode? InMap(SpecNode map, string step, Change change, int depth, SpecPath path)
     {
         var field = map.Find(step);
-        if (Changed(field?.Value, change, depth + 1, path) is not { } value) return null;
+        var before = field?.Value;
+        // A field of `run: [python, train.py]` is set in its long form. An index still means a word of the list.
+        var isFieldOfRun = step == "run" && change.Steps.ElementAtOrDefault(depth + 1) is [not (>= '0' and <= '9'), ..];
+        if (isFieldOfRun && before is { Kind: NodeKind.List or NodeKind.Text })
+            before = RunFields.Command(before) ?? before;
+        if (Changed(before, change, depth + 1, path) is not { } value) return null;
         return field is null
             ? map with { Fields = map.Fields.Add(new SpecField(step, change.Mark, value)) }
             : map with { Fields = map.Fields.Replace(field, field with { Value = value }) };

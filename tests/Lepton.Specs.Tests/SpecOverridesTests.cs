@@ -23,6 +23,20 @@ public sealed class SpecOverridesTests
     }
 
     [Theory]
+    [InlineData("[python, train.py]", "run.env.EPOCHS=3", "{command: [python, train.py], env: {EPOCHS: 3}}")]
+    [InlineData("python train.py", "run.image=trainer", "{command: python train.py, image: trainer}")]
+    [InlineData("[python, train.py]", "run.command+=--fast", "[python, train.py, --fast]")]
+    [InlineData("[python, train.py]", "run[1]=test.py", "[python, test.py]")]
+    public void Changes_a_field_of_the_short_form_of_run(string run, string change, string changed)
+    {
+        const string Task = "apiVersion: lepton.dev/v1\nkind: Task\nname: a\nrun: ";
+
+        var document = Texts.Document(Task + run, new SpecContext { Overrides = [change] });
+
+        Assert.Equal(Texts.Document(Task + changed, new SpecContext()), document);
+    }
+
+    [Theory]
     [InlineData("resources.cpus=two", "resources.cpus: \"two\" is not a number of cores. For example 0.5. in --set resources.cpus=two")]
     [InlineData("resources.cpuss=2", "cpuss: did you mean cpus? in --set resources.cpuss=2")]
     [InlineData("estimate.gpuUtil=1", "estimate.gpuUtil is not supported by this server. in --set estimate.gpuUtil=1")]

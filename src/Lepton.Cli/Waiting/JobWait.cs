@@ -78,6 +78,8 @@ internal static class JobWait
         var exit = task is { ExitCode: { } code and not 0, StoppedEarly: null } ? $" with exit code {code}" : "";
         var message = TaskStates.IsOver(task.State) && task.Message is { } m && !exit.EndsWith(
             m, StringComparison.Ordinal) ? $": {m}" : "";
+        var again = $": exit code {task.ExitCode};";
+        if (exit != "" && message.StartsWith(again, StringComparison.Ordinal)) message = $";{message[again.Length..]}";
         return $"{task.Id} {task.State}{where}{exit}{why}{message}";
     }
 

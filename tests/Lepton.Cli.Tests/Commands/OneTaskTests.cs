@@ -79,6 +79,18 @@ public sealed class OneTaskTests
     }
 
     [Fact]
+    public async Task Names_the_exit_code_once()
+    {
+        await using var server = await With("Failed", 1);
+        server.Lepton.Tasks[0] =
+            server.Lepton.Tasks[0] with { ExitCode = 3, Message = "exit code 3; its last line: no data" };
+
+        var run = await CliRun.Of(server, "status", Id);
+
+        Assert.Contains("on us-east/n01 with exit code 3; its last line: no data", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Shows_attempts_metrics_and_artifacts()
     {
         await using var server = await With("Failed", 2);
