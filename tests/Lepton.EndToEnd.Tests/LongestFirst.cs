@@ -12,7 +12,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly Type[] s_longest =
     [
         typeof(Releases.FleetUpgradeTests), typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests),
-        typeof(PackagesTests), typeof(DrillTests), typeof(BadInputTests),
+        typeof(Manual.Guides.GuideTests), typeof(PackagesTests), typeof(DrillTests), typeof(BadInputTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

@@ -34,6 +34,8 @@ internal static partial class Programs
 
     public static string Scoring => Path.Combine(Root, "infra/examples/scoring/bin", Flavour, "Scoring.dll");
 
+    public static string Training => Path.Combine(Root, "infra/examples/training/bin", Flavour, "Training.dll");
+
     public static string AddVectors => Path.Combine(Root, "infra/examples/cuda/bin", Flavour, "AddVectors.dll");
 
     /// <summary>Sends a signal to one process that these tests started or know by their own home folder.</summary>

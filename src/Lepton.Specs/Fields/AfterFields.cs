@@ -19,9 +19,10 @@ internal static partial class AfterFields
             new ListShape<string>(Job, 1, 100, "jobs") { Unique = true, Single = ListShape<string>.One },
             d => d.Jobs,
             (d, v) => d with { Jobs = v },
-            "The whole ids of the jobs.")
+            "The full ids of the jobs.")
         .Field("when", When, d => d.When, (d, v) => d with { When = v },
-            "succeeded (default): this job is cancelled if one of them does not succeed. ended: any end will do.");
+            "`succeeded`: this job is cancelled if one of them does not succeed. `ended`: they only have to end. "
+            + "Default `succeeded`.");
 
     private static SpecNode? Jobs(SpecNode node) =>
         node.Kind is NodeKind.Text or NodeKind.List ? ShortForm.MapOf(node, ("jobs", node)) : null;

@@ -16,21 +16,22 @@ internal static class CallerFields
     private static readonly ObjectShape<RateLimitDocument> RateLimit = new ObjectShape<RateLimitDocument>(() => new())
         .Field("requests", Rate, d => d.Requests, (d, v) => d with { Requests = v }, "Requests in a minute.")
         .Field("tokens", Rate, d => d.Tokens, (d, v) => d with { Tokens = v },
-            "Input and output tokens in a minute. It needs models.");
+            "Input and output tokens in a minute. It needs `models`.");
 
     public static ObjectShape<JobDocument> AddCallers(this ObjectShape<JobDocument> shape, TextShape path) => shape
         .Field("models", Models, d => d.Models, (d, v) => d with { Models = v },
             "The names that the region's OpenAI address routes to this service. Its tokens are then counted.",
             Places.Service)
         .Field("origins", Origins, d => d.Origins, (d, v) => d with { Origins = v },
-            "The origins whose pages may call (CORS), or * for all.", Places.Service)
+            "The origins whose pages may call (CORS), or `*` for all.", Places.Service)
         .Field("paths", Paths, d => d.Paths, (d, v) => d with { Paths = v },
-            "The only paths that callers may use. One that ends with /* admits all below it. Default: all.",
+            "The only paths that callers may use. One that ends with `/*` admits all below it. Default: all, with a "
+            + "warning.",
             Places.Service)
         .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
-            "How much each key may use in all regions together.", Places.Service)
+            "How much each key may use in all regions together. Default: no limit.", Places.Service)
         .Field("metricsPath", path, d => d.MetricsPath, (d, v) => d with { MetricsPath = v },
-            "Where a replica serves its own metrics to Prometheus. Default /metrics.", Places.Service);
+            "Where a replica serves its own metrics to Prometheus. Default `/metrics`.", Places.Service);
 
     private static ListShape<string> Names(string one, string several, Func<string, Scope, TextProblem?> check) =>
         new(new TextShape(one, SpecLimits.ShortChars, check), 1, MostNames, several)

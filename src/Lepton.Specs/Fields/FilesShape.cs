@@ -16,7 +16,7 @@ internal sealed class FilesShape : Shape<InputDocument>
 
     private static readonly ObjectShape<InputDocument> Sent = new ObjectShape<InputDocument>(() => new(), "uri")
         .Field("uri", InputUris.Artifact, d => d.Uri, (d, v) => d with { Uri = v },
-            "artifact: and the SHA-256 of a tar file.")
+            "`artifact:` and the SHA-256 of a tar file.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v }, "The region that has it.");
 
     public override bool TryRead(SpecNode node, Scope scope, [MaybeNullWhen(false)] out InputDocument value)

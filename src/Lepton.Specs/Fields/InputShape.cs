@@ -11,19 +11,19 @@ internal sealed class InputShape : Shape<InputDocument>
     private static readonly ObjectShape<InputDocument> Full =
         new ObjectShape<InputDocument>(() => new(), "uri") { Check = Check }
         .Field("uri", InputUris.Shape, d => d.Uri, (d, v) => d with { Uri = v },
-            "An object of s3://, az://, https:// or hf://, or a prefix that ends with a slash. For a split also "
-            + "file:// and an absolute path (file://./path: beside the spec file, when submitted by the CLI), or "
-            + "artifact: and a SHA-256. Outside a split also output:TASK:PATH, a file or folder that another job has "
-            + "written.")
+            "An object of `s3://`, `az://`, `https://` or `hf://`, or a prefix that ends with a slash. Outside a split "
+            + "also `output:TASK:PATH`. In a list to split by also `file:///path` (no host but localhost), "
+            + "`file://./path` beside the spec (command line only), or `artifact:` and a SHA-256.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
-            "Where it is stored. A file with a region is read only there: its tasks run in that region.",
+            "The region that has the file. Its tasks run there. Not for a store. Default: anywhere.",
             Places.Job | Places.JobTask)
         .Field("include", SplitFilter.Globs, d => d.Include, (d, v) => d with { Include = v },
-            "Globs for the files of an hf:// folder that are wanted, such as *.safetensors. The default is all.")
+            "Globs that choose the files of an `hf://` folder, such as `*.safetensors`. Default: all.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
             "Size, such as 412GiB; counts when the data would have to move.", Places.None)
         .Field("sizeGiB", new DecimalShape("a number of GiB", 0, SpecLimits.InputBytes >> 30), _ => null,
-            (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) }, "Size as a number of GiB; another way to write size.",
+            (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) },
+            "Another way to write `size`, as a number of GiB.",
             Places.None);
 
     public override bool TryRead(SpecNode node, Scope scope, [MaybeNullWhen(false)] out InputDocument value)

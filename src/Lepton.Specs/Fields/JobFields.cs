@@ -24,21 +24,22 @@ internal static class JobFields
         .Field("count", new IntShape(1, SpecLimits.Tasks),
             d => d.Count == 0 ? null : d.Count, (d, v) => d with { Count = v }, "Number of tasks.")
         .Field("first", new IntShape(0, SpecLimits.FirstIndex), d => d.First, (d, v) => d with { First = v },
-            "What the first task reads as its index. The others count on from it.")
+            "The index of the first task. The others follow consecutively. Default 0.")
         .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism, (d, v) => d with { Parallelism = v },
-            "How many tasks run at a time, over all regions.");
+            "How many tasks run at a time, over all regions. Default: as many as fit.");
 
     private static readonly ObjectShape<SplitDocument> Split = new ObjectShape<SplitDocument>(() => new(), "by")
         .Field("by", new EnumShape<SplitBy>(("count", SplitBy.Count), ("inputs", SplitBy.Inputs)),
             d => d.By, (d, v) => d with { By = v },
-            "count: a number of equal tasks. inputs: one task per input of a list, or per object of a prefix.")
-        .Field("of", Rules.Short, d => d.Of, (d, v) => d with { Of = v }, "Name of the list of inputs, for by: inputs.")
+            "`count`: a number of equal tasks. `inputs`: one task for each entry of a list, and for each object of a "
+            + "prefix.")
+        .Field("of", Rules.Short, d => d.Of, (d, v) => d with { Of = v }, "The name of the input, for `by: inputs`.")
         .Field("count", new IntShape(1, SpecLimits.Tasks), d => d.Count, (d, v) => d with { Count = v },
-            "Number of tasks, for by: count.")
+            "The number of tasks, for `by: count`.")
         .Field("include", SplitFilter.Globs, d => d.Include, (d, v) => d with { Include = v },
-            "Globs such as *.csv. Only the objects of a prefix that match one get a task.")
+            "Globs such as `*.csv`. Only the objects of a prefix that match one get a task.")
         .Field("exclude", SplitFilter.Globs, d => d.Exclude, (d, v) => d with { Exclude = v },
-            "Globs such as _SUCCESS. The objects of a prefix that match one get no task.");
+            "Globs such as `_SUCCESS`. The objects of a prefix that match one get no task.");
 
     private static readonly ListShape<string> GridValues =
         new(Rules.GridValue, 1, SpecLimits.Combinations, "values") { Unique = true };
@@ -54,20 +55,22 @@ internal static class JobFields
 
     public static readonly ObjectShape<TaskDocument> Task =
         new ObjectShape<TaskDocument>(() => new()) { Place = SpecPlace.JobTask }
-        .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v }, "Name of the task within the job.")
+        .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v },
+            "The name of the step, which differs from the names of the others.")
         .Field("inputs", Inputs, d => d.Inputs, (d, v) => d with { Inputs = v },
-            "Inputs of this task, beside those of the job.")
+            "Inputs of this step, beside those of the job.")
         .Field("split", Split, d => d.Split, (d, v) => d with { Split = v },
-            "What the task is split by; absent: one task.")
+            "Makes several tasks of the step. Default: one task.")
         .Field("map", MapFields.Shape, d => d.Map, (d, v) => d with { Map = v },
             "Items for warm workers, each of which answers many.")
         .Field("grid", new MapShape<ValueList<string>>(Rules.Axis, GridValues, 16, "axes", sorted: false),
             d => d.Grid, (d, v) => d with { Grid = v },
-            "Times every combination of these values, ${grid.NAME} in commands. The last axis varies fastest.")
+            "Lists of values by name, with one task for every combination. The last name varies fastest. No list has a "
+            + "value twice.")
         .Field("parameters", SweepFields.Sets, d => d.Parameters, (d, v) => d with { Parameters = v },
-            "Times each of these sets of values, which commands read like those of a grid.")
+            "Sets of values, with one task for each. Commands read them like those of a grid.")
         .Field("random", SweepFields.Random, d => d.Random, (d, v) => d with { Random = v },
-            "The number of random samples for each point of the grid.")
+            "Randomly sampled sets of values, with one task for each.")
         .Field("earlyStopping", SweepFields.EarlyStopping, d => d.EarlyStopping, (d, v) => d with { EarlyStopping = v },
             "Stops the tasks whose metric falls behind, by successive halving.")
         .Field("minSucceeded", new IntShape(1, SpecLimits.Tasks), d => d.MinSucceeded,
@@ -79,20 +82,23 @@ internal static class JobFields
     public static readonly ObjectShape<JobDocument> Job = new ObjectShape<JobDocument>(() => new())
         .Field("apiVersion", Version, d => d.ApiVersion, (d, v) => d with { ApiVersion = v }, "Version of the format.")
         .Field("kind", Kind, d => d.Kind, (d, v) => d with { Kind = v },
-            "Task: one. TaskArray: several equal ones. Gang: several that start together. Job: different ones. "
-            + "Service: replicas that answer requests.")
+            "`Task`: one task. `TaskArray`: several equal ones. `Gang`: several that start together. `Job`: several "
+            + "steps. `Service`: replicas that answer requests.")
         .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v },
-            "Display name of the job; it need not be unique.")
-        .Field("queue", Rules.Name, d => d.Queue, (d, v) => d with { Queue = v }, "Queue. Default: default.")
+            "The name of the job: up to 63 of `a-z`, `0-9` and `-`. It need not be unique.")
+        .Field("queue", Rules.Name, d => d.Queue, (d, v) => d with { Queue = v },
+            "One of the region's queues. Default `default`.")
         .Field("priority", new IntShape(0, 100), d => d.Priority, (d, v) => d with { Priority = v },
-            "0 to 100, higher first. Default 50.")
+            "Higher goes first. Default 50, and 80 for a service.")
         .Field("durability", DurabilityWords, d => d.Durability, (d, v) => d with { Durability = v },
-            "buddy: a second region keeps the job and takes it over. Default: buddy if the region names buddies.",
+            "`region`: the job is accepted when it is on the disk of its region. `buddy`: when a second region has it "
+            + "too. Default: `buddy` if the region has buddies.",
             Places.Header)
-        .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v }, "Jobs that must end first.",
+        .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v },
+            "Jobs that must end first. `after: JOB_ID` is short for one job.",
             Places.Header)
         .Field("schedule", ScheduleFields.Shape, d => d.Schedule, (d, v) => d with { Schedule = v },
-            "Submits the job at each due time of a cron expression.", Places.Header)
+            "Submits the job at each due time. `schedule: \"30 2 * * *\"` is short for its `cron`.", Places.Header)
         .Field(
             "notify",
             new ListShape<string>(Rules.Name, 1, 8, "webhooks") { Unique = true, Single = ListShape<string>.One },
@@ -100,14 +106,16 @@ internal static class JobFields
             (d, v) => d with { Notify = v },
             "Webhooks of the region file to call for a job's stalls and end, or a service's updates.")
         .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism,
-            (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.",
+            (d, v) => d with { Parallelism = v },
+            "How many tasks run at a time, over all regions. Not with a gang. Default: as many as fit.",
             Places.Job)
         .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.", Places.TaskArray)
         .Field("inputs", Inputs, d => d.Inputs, (d, v) => d with { Inputs = v },
-            "Objects and prefixes by name, which tasks find as ${inputs.NAME}. In a Job also lists to split by.")
+            "Objects and prefixes by name, which tasks find as `${inputs.NAME}`. In a Job also lists to split by. An "
+            + "entry is a URI, or has the fields below. A step may have its own.")
         .AddWork()
         .AddService()
         .Field("tasks", new ListShape<TaskDocument>(Task, 1, SpecLimits.Groups, "tasks"),
             d => d.Tasks, (d, v) => d with { Tasks = v },
-            "The tasks of the job.", Places.Job);
+            "The steps of the job.", Places.Job);
 }

@@ -38,9 +38,9 @@ internal static class MapFields
         .Field("count", new IntShape(0, MapSpec.ItemsAtMost), d => d.Count, (d, v) => d with { Count = v },
             "The items are the numbers from 0, and this is how many there are.")
         .Field("lines", Source, d => d.Lines, (d, v) => d with { Lines = v },
-            "The items are the lines of a file: a path among the task's files, ${outputs.STEP}/NAME, or a URI.")
+            "The items are the lines of a file: a path among the task's files, `${outputs.STEP}/NAME`, or a URI.")
         .Field("jsonLines", Source, d => d.JsonLines, (d, v) => d with { JsonLines = v },
-            "As lines, but each line is a JSON value.")
+            "As `lines`, but each line is a JSON value.")
         .Field("csv", Source, d => d.Csv, (d, v) => d with { Csv = v },
             "The items are the records of a CSV file with a header, or of the files of a folder, prefix or pattern.")
         .Field("parquet", Source, d => d.Parquet, (d, v) => d with { Parquet = v },
@@ -66,5 +66,5 @@ internal static class MapFields
             "A worker that answers no request for this long is killed. Default: no limit.")
         .Field("channel", new EnumShape<MapChannel>(("stdio", MapChannel.Stdio), ("pipes", MapChannel.Pipes)),
             d => d.Channel, (d, v) => d with { Channel = v },
-            "stdio, the default: standard input and output. pipes: the program opens two named pipes.");
+            "`stdio`: standard input and output. `pipes`: the program opens two named pipes. Default `stdio`.");
 }

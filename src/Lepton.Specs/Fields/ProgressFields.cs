@@ -18,11 +18,12 @@ internal static class ProgressFields
         Short = ShortForm.Of("timeout", "string", "For example {timeout: 10m}."),
     }
         .Field("timeout", new DurationOrAuto(), d => d.Timeout, (d, v) => d with { Timeout = v },
-            "The longest time without progress. Default auto: five times the longest gap so far, and 2m at least.")
+            "The longest time without progress, or `auto`. `progress: 5m` is short for it. Default `auto`.")
         .Field("startWithin", Duration("a duration"), d => d.StartWithin, (d, v) => d with { StartWithin = v },
             "The longest time to the first progress. Default 30m, or the timeout if that is longer.")
         .Field("onStall", Command, d => d.OnStall, (d, v) => d with { OnStall = v },
-            "A command that runs in a stalled attempt before it is killed. Its output goes to the log.");
+            "A command that runs in a stalled attempt before it is killed: a list, or a line for the shell. Its output "
+            + "goes to the log.");
 
     private static UnitShape<TimeSpan> Duration(string what) => new(
         what, "10m", DurationText.TryParse, DurationText.Format, DurationText.Guess, TimeSpan.FromSeconds(1),

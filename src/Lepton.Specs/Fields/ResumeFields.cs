@@ -39,7 +39,7 @@ internal static partial class ResumeFields
         .Field("max", new IntShape(0, 10_000), d => d.Max, (d, v) => d with { Max = v },
             "How often the program may ask. Default 100.")
         .Field("exitCodes", s_codes, d => d.ExitCodes, (d, v) => d with { ExitCodes = v },
-            "The exit codes by which it asks. It can also create the file LEPTON_REQUEUE_FILE.");
+            "The exit codes by which it asks. It can also create the file `LEPTON_REQUEUE_FILE`.");
 
     /// <summary>Reads a name with or without SIG, or a number. Returns null for any other signal.</summary>
     public static string? SignalNamed(string text) => Array.Find(

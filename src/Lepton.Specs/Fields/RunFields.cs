@@ -5,35 +5,42 @@ internal static class RunFields
 {
     public static readonly ObjectShape<RunDocument> Shape = new ObjectShape<RunDocument>(() => new()) { Short = new(Command, ["string", "array"], "For example {command: [python, train.py]}, or script: | and lines for a shell.") }
         .Field("handler", Rules.Name, d => d.Handler, (d, v) => d with { Handler = v },
-            "Name of a handler. noop is the one that runs inside the agent and ends at once, for measuring the path without a process.",
+            "`noop` ends at once, without a process. It is refused together with `run.image`, `run.workdir`, "
+            + "`run.env`, `files`, `timeLimit`, `checkpoint`, `progress` and `outputs`.",
             Places.Work)
         .Field("args", new ArgsShape(), d => d is { Args: null, EntryPointArgs: null } ? null : d,
             (d, v) => d with { Args = v.Args, EntryPointArgs = v.EntryPointArgs },
-            "In place of command: arguments of the image's entry point. Placeholders are filled in.",
+            "In place of `command`: arguments for the image's entry point. Placeholders are filled in. Default: the "
+            + "image's `CMD`.",
             Places.Work | Places.Service)
         .Field("command", new ListShape<string>(Rules.Argument, 1, SpecLimits.CommandParts, "arguments") { Single = Shell },
             d => d.Command, (d, v) => d with { Command = v },
-            "Program and arguments, passed on as they are; one text instead of a list is read by a shell, as a script is. Placeholders are filled in.",
+            "Program and arguments, without a shell. A string instead of a list is run by a shell, like `script`. "
+            + "Placeholders are filled in.",
             Places.Work | Places.Service)
         .Field("script", Rules.Script, d => d.Script, (d, v) => d with { Script = v },
-            "In place of command: a program for /bin/sh, or for what its first line names (#!/bin/bash). Dollars and braces are its own: no placeholders are filled in.",
+            "In place of `command`: a script for `/bin/sh`, or for the interpreter in its first line. Placeholders are "
+            + "not filled in.",
             Places.Work | Places.Service)
         .Field("interpreter", new ListShape<string>(Rules.Argument, 1, SpecLimits.CommandParts, "words") { Single = Split },
             d => d.Interpreter, (d, v) => d with { Interpreter = v },
-            "What reads the script, when it is not /bin/sh: python3, or [Rscript, --vanilla].",
+            "The program that runs the script, with its options: `python3`, `Rscript --vanilla`, or a list. It gets "
+            + "the script as a file in the working folder.",
             Places.Work | Places.Service)
         .Field("image", Rules.Image, d => d.Image, (d, v) => d with { Image = v },
-            "Container image to run in, or the path of a .sif file. Without a command, its entry point runs. "
-            + "Needs nodes that run containers.")
+            "A container image, or the path of a `.sif` file. Without a command, its entry point runs. Default: a "
+            + "plain process.")
         .Field("workdir", Rules.Workdir, d => d.Workdir, (d, v) => d with { Workdir = v },
-            "Absolute working folder; absent: a folder of the task's own. Placeholders are filled in.")
+            "An absolute working folder. Placeholders are filled in. Default: a folder of the task's own.")
         .Field("env", new MapShape<string>(Rules.EnvName, Rules.EnvValue, SpecLimits.EnvEntries, "variables", sorted: true) { FromList = Variables },
             d => d.Env,
-            (d, v) => d with { Env = v }, "Environment variables. Placeholders are filled in.",
+            (d, v) => d with { Env = v },
+            "Environment variables. Names that begin with `LEPTON_` are reserved. Placeholders are filled in.",
             inherit: Inheritance.Join)
         .Field("secrets", new MapShape<string>(Rules.EnvName, Rules.Short, SpecLimits.EnvEntries, "secrets", sorted: true),
             d => d.Secrets,
-            (d, v) => d with { Secrets = v }, "Environment variables whose values are secrets, by name of the secret.",
+            (d, v) => d with { Secrets = v },
+            "Variables whose values are secrets of your team, by the secret's name: `{HF_TOKEN: hf-token}`.",
             inherit: Inheritance.Join);
 
     /// <summary>

@@ -22,13 +22,14 @@ internal static partial class ScheduleFields
     }
         .Field("cron", new TextShape("a cron expression", SpecLimits.ShortChars, CheckCron),
             d => d.Cron, (d, v) => d with { Cron = v },
-            "Minute, hour, day of month, month and day of week; or @hourly, @daily, @weekly, @monthly or @yearly.")
+            "Minute, hour, day of month, month and day of week; or `@hourly`, `@daily`, `@weekly`, `@monthly` or "
+            + "`@yearly`.")
         .Field("timeZone", new TextShape("a time zone", SpecLimits.ShortChars, CheckZone),
             d => d.TimeZone, (d, v) => d with { TimeZone = v }, "An IANA name, such as Europe/Berlin. Default: UTC.")
         .Field("overlap", Overlap, d => d.Overlap, (d, v) => d with { Overlap = v },
-            "What a due time does while an earlier job has not ended. Default: skip.")
+            "What a due time does while an earlier job has not ended. Default `skip`.")
         .Field("missed", Missed, d => d.Missed, (d, v) => d with { Missed = v },
-            "Which due times still get a job when they are over 5 minutes late. Default: latest.");
+            "Which due times still get a job when they are over 5 minutes late. Default `latest`.");
 
     private static SpecNode? CronAlone(SpecNode node) =>
         node.Kind == NodeKind.Text ? ShortForm.MapOf(node, ("cron", node)) : null;

@@ -31,21 +31,22 @@ internal static class ServiceFields
         .Field("min", new IntShape(0, ServiceRules.MostReplicas), d => d.Min, (d, v) => d with { Min = v },
             "The least number in each region. 0 scales to zero. Default 1.")
         .Field("max", new IntShape(1, ServiceRules.MostReplicas), d => d.Max, (d, v) => d with { Max = v },
-            "The most in each region. Default: fleetMax, or else min and at least 1.")
+            "The most in each region. Default `fleetMax`, or else `min` and at least 1.")
         .Field("fleetMax", new IntShape(1, ServiceRules.MostReplicas), d => d.FleetMax,
             (d, v) => d with { FleetMax = v }, "The most in all regions together. Default: no limit.")
         .Field("target", Requests, d => d.Target, (d, v) => d with { Target = v },
-            "The open requests of one replica that scaling aims at. Default 16, or requests.limit if that is less.")
+            "The open requests of one replica that scaling aims at. Default 16, or `requests.limit` if that is less.")
         .Field("scaleDownAfter", SpanFrom(TimeSpan.FromSeconds(1)), d => d.ScaleDownAfter,
             (d, v) => d with { ScaleDownAfter = v },
-            "A replica goes when it was not needed for this long. Default 5m.");
+            "A replica is stopped when it has not been needed for this long. Default 5m.");
 
     private static readonly ObjectShape<ReadyDocument> Ready = new ObjectShape<ReadyDocument>(() => new())
     {
         Short = ShortForm.Of("path", "string", "For example {path: /health, within: 20m}."),
     }
         .Field("path", Path, d => d.Path, (d, v) => d with { Path = v },
-            "Answers a GET with 2xx when the replica is ready. Default: an open port is enough.")
+            "The path that answers with 2xx when the replica is ready. `ready: /health` is short for it. Default: an "
+            + "open port is enough.")
         .Field("within", Span, d => d.Within, (d, v) => d with { Within = v },
             "A replica that is not ready this long after its start has failed. Default 20m.")
         .Field("headers", new MapShape<string>(HeaderName, HeaderValue, 16, "headers", sorted: true), d => d.Headers,
@@ -78,19 +79,21 @@ internal static class ServiceFields
 
     private static readonly ObjectShape<RequestsDocument> Routing = new ObjectShape<RequestsDocument>(() => new())
         .Field("limit", Requests, d => d.Limit, (d, v) => d with { Limit = v },
-            "The most open requests of one replica. Default: twice replicas.target.")
+            "The most open requests of one replica. Default: twice `replicas.target`.")
         .Field("wait", SpanOrZero, d => d.Wait, (d, v) => d with { Wait = v },
             "How long a request may wait for a replica before it gets 429. Default 30s.")
         .Field("maxWaiting", new IntShape(0, MostRequests), d => d.MaxWaiting, (d, v) => d with { MaxWaiting = v },
             "How many requests may wait at one silo. Default 1000.")
         .Field("drain", SpanOrZero, d => d.Drain, (d, v) => d with { Drain = v },
-            "How long open requests may continue before a replica is stopped. Default 5m.")
+            "How long open requests may continue before a replica is stopped. A change applies to replicas that start "
+            + "later. Default 5m.")
         .Field("route", Route, d => d.Route, (d, v) => d with { Route = v },
-            "least: to the replica with the fewest open requests. prefix: prompts that begin alike stay together.")
+            "`least`: to the replica with the fewest open requests. `prefix`: prompts that begin alike stay together. "
+            + "Default `least`.")
         .Field("deadline", Span, d => d.Deadline, (d, v) => d with { Deadline = v },
             "A request without a complete answer by then is ended, with 504 if no answer has begun.")
         .Field("idempotent", Rules.Flag, d => d.Idempotent, (d, v) => d with { Idempotent = v },
-            "Requests are safe to repeat, so one that fails gets a second try at another replica.")
+            "Requests are safe to repeat, so one that fails gets a second try at another replica. Default false.")
         .Field("hedgeAfter", Span, d => d.HedgeAfter, (d, v) => d with { HedgeAfter = v },
             "An idempotent request without an answer after this long goes to a second replica too.")
         .Field("maxBody", Body, d => d.MaxBodyBytes, (d, v) => d with { MaxBodyBytes = v },
@@ -98,7 +101,7 @@ internal static class ServiceFields
         .Field("affinity", Affinity, d => d.Affinity, (d, v) => d with { Affinity = v },
             "Keeps the requests of a session at one replica.")
         .Field("host", Host, d => d.Host, (d, v) => d with { Host = v },
-            "The Host header that replicas get. Default: the caller's.");
+            "The `Host` header that replicas get. Ollama needs `localhost`. Default: the caller's.");
 
     private static readonly ObjectShape<UpdateDocument> Update = new ObjectShape<UpdateDocument>(() => new())
         .Field("unavailable", new IntShape(0, ServiceRules.MostReplicas), d => d.Unavailable,
@@ -114,7 +117,7 @@ internal static class ServiceFields
 
     public static ObjectShape<JobDocument> AddService(this ObjectShape<JobDocument> shape) => shape
         .Field("replicas", Replicas, d => d.Replicas, (d, v) => d with { Replicas = v },
-            "How many replicas each region runs.", Places.Service)
+            "How many replicas each region runs. `replicas: 3` is exactly three.", Places.Service)
         .Field("ready", Ready, d => d.Ready, (d, v) => d with { Ready = v }, "When a replica takes requests.",
             Places.Service)
         .Field("requests", Routing, d => d.Requests, (d, v) => d with { Requests = v }, "How requests reach replicas.",
@@ -122,7 +125,7 @@ internal static class ServiceFields
         .AddCallers(Path)
         .Field("update", Update, d => d.Update, (d, v) => d with { Update = v }, "How replicas are replaced.",
             Places.Service)
-        .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default team.",
+        .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default `team`.",
             Places.Service);
 
     private static UnitShape<TimeSpan> SpanFrom(TimeSpan least) => new(

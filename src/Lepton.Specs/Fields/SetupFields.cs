@@ -22,17 +22,17 @@ internal static partial class SetupFields
         Short = new(Short, ["string"], Example),
     }
         .Field("file", File, d => d.File, (d, v) => d with { File = v },
-            "uv.lock, a requirements file, a conda environment file or a shell script among the task's files. "
-            + "auto takes the first that is there.")
+            "`uv.lock`, a requirements file, a conda environment file or a shell script among the task's files. `auto` "
+            + "takes the first that is there.")
         .Field("script", Rules.Script, d => d.Script, (d, v) => d with { Script = v },
-            "In place of a file: lines for bash -e that fill the folder LEPTON_ENV_DIR.")
+            "In place of a file: lines for `bash -e` that fill the folder `LEPTON_ENV_DIR`.")
         .Field("python", Python, d => d.Python, (d, v) => d with { Python = v }, "The Python version, such as 3.12.")
         .Field(
             "extras",
             new ListShape<string>(Extra, 0, 100, "extras") { Unique = true, Single = ListShape<string>.One },
             d => d.Extras,
             (d, v) => d with { Extras = v },
-            "The extras to install from a uv.lock, as by uv sync --extra.")
+            "The extras to install from a `uv.lock`, as by `uv sync --extra`.")
         .Field(
             "key",
             new ListShape<string>(KeyFile, 0, 100, "paths") { Unique = true, Single = ListShape<string>.One },

@@ -46,7 +46,7 @@ internal static class SweepFields
                 new MapShape<DrawDocument>(Rules.Axis, Draw, Names, "parameters", sorted: true),
                 d => d.Parameters,
                 (d, v) => d with { Parameters = v },
-                "How each parameter is drawn.");
+                "How each parameter is drawn. It names one of the four distributions.");
 
     private static readonly EnumShape<SweepGoal> Goal =
         new(("minimize", SweepGoal.Minimize), ("maximize", SweepGoal.Maximize));
@@ -61,7 +61,7 @@ internal static class SweepFields
             .Field("reduction", new IntShape(2, 100), d => d.Reduction, (d, v) => d with { Reduction = v },
                 "One of this many tasks continues, and is compared again at this many times the step. Default 3.")
             .Field("maxSteps", new IntShape(2, Steps), d => d.MaxSteps, (d, v) => d with { MaxSteps = v },
-                "No task is stopped at or behind this step.");
+                "No task is stopped at or after this step.");
 
     /// <summary>A list is a choice, and a single value is a choice of one.</summary>
     private static SpecNode? Choice(SpecNode node) =>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Lepton.EndToEnd.Tests.Manual;
 
-/// <summary>The manual's examples of job events and of several gateways, word for word, so that they compile.</summary>
+/// <summary>The manual's examples of job events and of several gateways, word for word.</summary>
 internal abstract class EventExamples
 {
     public interface ICursors
@@ -12,6 +12,9 @@ internal abstract class EventExamples
 
         Task WriteCursor(string cursor);
     }
+
+    /// <summary>It keeps what the examples print.</summary>
+    public static StringWriter Console { get; } = new();
 
     public static async Task OneJob(ILepton lepton, JobHandle job, CancellationToken cancel)
     {

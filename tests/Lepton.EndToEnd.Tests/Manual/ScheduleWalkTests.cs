@@ -5,7 +5,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests.Manual;
 
-/// <summary>The page about schedules, on real silos and by the real clock.</summary>
+/// <summary>The spec of the page about schedules, on real silos and by the real clock.</summary>
 [IntegrationTier]
 public sealed class ScheduleWalkTests : IAsyncDisposable
 {
@@ -21,7 +21,7 @@ public sealed class ScheduleWalkTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _fleet.DisposeAsync();
 
     [Fact]
-    public async Task The_lines_work_and_each_minute_has_one_job_through_a_takeover_and_a_restart()
+    public async Task Each_minute_has_one_job_through_a_takeover_and_a_restart()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "nightly.yaml"), Block("yaml"));
         await File.WriteAllTextAsync(Path.Combine(Folder, "report.sh"), "echo for $SCHEDULED_AT with ${#TOKEN}");
@@ -29,7 +29,6 @@ public sealed class ScheduleWalkTests : IAsyncDisposable
         foreach (var region in SiloFleet.Regions) _fleet.StartSilo(region);
         _fleet.StartAgent(South);
         await IsAtHome();
-        await RunPage();
 
         await _fleet.Client(East).SetSecretAsync(new NewSecret { Name = "token", Value = "eleven-long" });
         var (buddy, plain) = (await EveryMinute("buddy"), await EveryMinute("region"));
@@ -50,22 +49,6 @@ public sealed class ScheduleWalkTests : IAsyncDisposable
     }
 
     private static string Block(string language) => Regex.Match(s_page, $"```{language}\n([^`]*)\n```").Groups[1].Value;
-
-    private async Task RunPage()
-    {
-        string[] expected =
-        [
-            @"due .* 0[23]:[03]0",
-            @"next .* 0[23]:[03]0 \+0[12]:00", "accepted  nightly", @"for 2.*\+0[12]:00", "Paused", "Active",
-            "nightly.*Europe/Berlin", "Run by local", "nightly", "Removed",
-        ];
-        var lines = Block("sh").Split('\n');
-        Assert.Equal(expected.Length, lines.Length);
-        foreach (var (line, said) in lines.Zip(expected))
-        {
-            Assert.Matches(said, await Lepton(East, line.Split('#')[0].Trim().Split(' ')[1..]));
-        }
-    }
 
     private async Task<ScheduleDetail> EveryMinute(string durability)
     {

@@ -14,13 +14,13 @@ public sealed class SshTests(SshFleet fleet) : IClassFixture<SshFleet>
         var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "guides", "ssh.md"));
         var blocks = page.Split("```sh\n")[1..].Select(rest => rest.Split("\n```")[0].Split('\n')).ToList();
         Assert.Equal(2, blocks.Count);
-        await ada.Run($"echo old >train.py; echo sent >sent; {blocks[0][0]}");
+        await ada.Run($"echo old >train.py; echo sent >sent; {new Manual.Guides.GuidePage(page).Steps[0].Command}");
         var expected = await ada.Run("""
             echo new >train.py; mkdir data; head -c 5000000 /dev/urandom >data/blob
             git init -q; git add train.py; git -c user.name=a -c user.email=a@example.org commit -qm first
             cat sent train.py; sha256sum data/blob; git rev-parse HEAD
             """);
-        await ada.Run(string.Join('\n', [.. blocks[0][1..^1], "scp -O work.lepton:sent back; cmp sent back"]));
+        await ada.Run(string.Join('\n', [.. blocks[0][..^1], "scp -O work.lepton:sent back; cmp sent back"]));
 
         var (here, there) = (ReservedPorts.Next(), ReservedPorts.Next());
         using var shell = ada.Start(blocks[0][^1].Replace("6006:localhost:6006", $"{here}:localhost:{there}"));

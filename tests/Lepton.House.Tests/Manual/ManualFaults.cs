@@ -5,6 +5,8 @@ namespace Lepton.House.Tests.Manual;
 /// <summary>Everything on a page that the product does not agree with, each with its line.</summary>
 internal static class ManualFaults
 {
+    private const string Guides = "infra/docs/guides/";
+
     /// <summary>Pages written by hand for readers: what stands in blocks there has to be true.</summary>
     public static bool IsChecked(string path) => path is "README.md" or "CHANGELOG.md"
         || ((string[])["infra/", "silos/", "tests/Lepton.Benchmarks/", "src/Lepton.Optimising/"])
@@ -26,6 +28,8 @@ internal static class ManualFaults
         IReadOnlyList<JsonElement> answers = [];
         foreach (var block in page.Blocks)
         {
+            // GuideTests runs the sessions of the guides, and compares their output.
+            if (block.Language == "console" && page.Path.StartsWith(Guides, StringComparison.Ordinal)) continue;
             foreach (var fault in Block(block, api, ref answers)) yield return $"{page.Path}:{block.Line}: {fault}";
         }
     }

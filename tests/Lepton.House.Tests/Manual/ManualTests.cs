@@ -39,6 +39,7 @@ public sealed class ManualTests
     [InlineData("```yaml\nplanning: {standbyNodse: 1}\n```")]
     [InlineData("```csharp\nvar x = no.Such(thing);\n```")]
     [InlineData("```ini\nExecStart=/opt/lepton/agent/Lepton.Agent --nmae n01\n```")]
+    [InlineData("```console\n$ lepton jobs\n```")]
     [InlineData("```bash\ntrue\n```")]
     [InlineData("See [this](infra/nowhere.md).")]
     [InlineData("See [this](infra/architecture.md#nowhere).")]
