@@ -63,6 +63,7 @@ internal static class CommandGuide
             "ssh-proxy work ada ~/.local/state/lepton/ssh",
             "validate job.yaml",
             "convert train.sbatch",
+            "convert train.sbatch --strict -- --size large",
             "get job last -o yaml",
             "get task last/3 -o yaml",
         ]),

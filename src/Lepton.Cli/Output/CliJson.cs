@@ -3,6 +3,7 @@ using Lepton.Cli.Comparing;
 using Lepton.Cli.Doctor;
 using Lepton.Cli.Tuning;
 using Lepton.Client.Wire;
+using Lepton.Specs;
 
 namespace Lepton.Cli.Output;
 
@@ -21,6 +22,9 @@ internal sealed record OutputLine(
     public bool? WorkingFile { get; init; }
 }
 
+/// <summary>What <c>convert</c> writes. The notes that change the outcome come first.</summary>
+internal sealed record ConversionReport(string Spec, bool ChangesOutcome, ConversionNote[] Notes);
+
 /// <summary>What this program itself writes as JSON; everything else is the body of the REST API.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(SettingLine[]))]
@@ -29,6 +33,7 @@ internal sealed record OutputLine(
 [JsonSerializable(typeof(RegionApply[]))]
 [JsonSerializable(typeof(OutputLine[]))]
 [JsonSerializable(typeof(Compared[]))]
+[JsonSerializable(typeof(ConversionReport))]
 [JsonSerializable(typeof(ClusterDetail[]))]
 [JsonSerializable(typeof(History))]
 [JsonSerializable(typeof(TuningReport))]

@@ -58,13 +58,20 @@ internal sealed partial class CommonFields(Draft draft, Ledger ledger)
     }
 
     /// <summary>Names the defaults of Lepton, which are smaller than those of the other systems.</summary>
-    public void NoteDefaults()
+    /// <param name="text">The file. The defaults are enough for shell commands, but not for most runtimes.</param>
+    public void NoteDefaults(string text)
     {
         string[] withMemory = ["memory", "gpus", "accelerators", "wholeNode"];
         if (withMemory.Any(name => draft.Has($"resources.{name}"))) return;
         var also = draft.Has("resources.cpus") ? "" : " and 1 cpu";
-        ledger.Note(0, isDropped: false, "memory", $"Each task gets 512MiB{also}. Ask for more under resources.");
+        var which = draft.Step is { } step ? $"The step {step}" : "Each task";
+        ledger.Note(
+            0, isDropped: false, "memory", $"{which} gets 512MiB{also}. Ask for more under resources.",
+            changesOutcome: Runtime().IsMatch(text));
     }
+
+    [GeneratedRegex(@"\b(?:python[\d.]*|torchrun|Rscript|julia|java|matlab|dotnet|vllm)\b|\.py\b")]
+    private static partial Regex Runtime();
 
     [GeneratedRegex("[^a-z0-9]+")]
     private static partial Regex OtherLetters();

@@ -8,6 +8,9 @@ namespace Lepton.Specs;
 /// <param name="Message">What differs, and what to do about it.</param>
 public sealed record ConversionNote(int Line, int LastLine, bool IsDropped, string Subject, string Message)
 {
+    /// <summary>True if the job may fail or give other results because of it; false for a routine note.</summary>
+    public bool ChangesOutcome { get; init; }
+
     /// <summary>The note without its line: <c>not carried over: --qos: Use priority.</c></summary>
     public string Text => $"{(IsDropped ? "not carried over" : "changed")}: {Subject}: {Message}";
 }

@@ -12,7 +12,10 @@ internal sealed class Draft(Ledger ledger)
     private const string Item = "[]";
 
     private static readonly string[] s_order =
-        ["apiVersion", "kind", "name", "labels", "queue", "array", "gang", "files", "inputs", "setup", "resources"];
+    [
+        "apiVersion", "kind", "name", "dependsOn", "labels", "queue", "array", "gang", "files", "inputs", "volumes",
+        "setup", "resources",
+    ];
 
     private static readonly SpecContext s_context = new() { BaseFolder = Path.GetFullPath("/") };
 
@@ -20,6 +23,9 @@ internal sealed class Draft(Ledger ledger)
 
     /// <summary>While it is set, programs, resources and placement go into this role of the gang.</summary>
     public string? Role { get; set; }
+
+    /// <summary>While it is set, all fields go into this step of a job.</summary>
+    public string? Step { get; set; }
 
     public static SpecNode Number(long number) => SpecNode.OfNumber(number.ToString(CultureInfo.InvariantCulture));
 
@@ -31,10 +37,9 @@ internal sealed class Draft(Ledger ledger)
     /// <summary>A text in which the node finds no placeholder.</summary>
     public static string Literal(string text) => text.Replace("${", "$${", StringComparison.Ordinal);
 
-    public bool Has(string path) => entries.Exists(entry => string.Join('.', entry.Path) == path);
+    public bool Has(string path) => At(path).Any();
 
-    public bool IsText(string path, string text) =>
-        entries.Exists(entry => entry.Value.Text == text && string.Join('.', entry.Path) == path);
+    public bool IsText(string path, string text) => At(path).Any(entry => entry.Value.Text == text);
 
     public void Set(string path, string text, params Source?[] from) => Set(path, SpecNode.OfText(text), from);
 
@@ -47,7 +52,7 @@ internal sealed class Draft(Ledger ledger)
         Put([.. path.Split('.'), name], SpecNode.OfText(text), from);
 
     public void Append(string path, SpecNode value, params Source?[] from) =>
-        entries.Add(new(InRole([.. path.Split('.'), Item]), value, [.. from.OfType<Source>()]) { IsItem = true });
+        entries.Add(new(Scoped([.. path.Split('.'), Item]), value, [.. from.OfType<Source>()]) { IsItem = true });
 
     /// <summary>Copies a scalar as it is written.</summary>
     public void Copy(string path, Source? source)
@@ -65,12 +70,12 @@ internal sealed class Draft(Ledger ledger)
     }
 
     /// <summary>Leaves out what the reader refuses, and settles the sources of the rest.</summary>
-    /// <exception cref="NotConvertibleException">The reader refuses the program or the number of tasks.</exception>
+    /// <exception cref="NotConvertibleException">The reader refuses the program, its data or its tasks.</exception>
     public SpecNode Finish()
     {
         while (true)
         {
-            var root = Tree(entries.Index().OrderBy(e => Rank(e.Item.Path[0])).ToList(), 0);
+            var root = Tree(entries.Index().OrderBy(e => Rank(e.Item.Field[0])).ToList(), 0);
             var errors = SpecReader.Read(new SpecTree(root), s_context).Errors;
             if (errors.IsEmpty)
             {
@@ -100,8 +105,8 @@ internal sealed class Draft(Ledger ledger)
         var fields = below.GroupBy(entry => entry.Item.Path[depth], StringComparer.Ordinal)
             .Select(same => (same.Key, Value: Tree([.. same], depth + 1)))
             .Select(field => new SpecField(field.Key, field.Value.Mark, field.Value));
-        var isRoles = first.Path[..depth] is ["gang", "roles"];
-        var built = isRoles ? SpecNode.OfList(fields.Select(one => one.Value)) : SpecNode.OfMap(fields);
+        var isList = first.Path[..depth] is ["gang", "roles"] or ["tasks"];
+        var built = isList ? SpecNode.OfList(fields.Select(one => one.Value)) : SpecNode.OfMap(fields);
         return built with { Mark = mark };
     }
 
@@ -112,12 +117,19 @@ internal sealed class Draft(Ledger ledger)
         Fields = [.. node.Fields.Select(field => new SpecField(field.Name, mark, Marked(field.Value, mark)))],
     };
 
-    private string[] InRole(string[] path) =>
-        Role is not null && path[0] is "run" or "resources" or "placement" ? ["gang", "roles", Role, .. path] : path;
+    private IEnumerable<Entry> At(string path)
+    {
+        var whole = Step is null ? path : $"tasks.{Step}.{path}";
+        return entries.Where(entry => string.Join('.', entry.Path) == whole);
+    }
+
+    private string[] Scoped(string[] path) => Step is not null ? ["tasks", Step, .. path]
+        : Role is not null && path[0] is "run" or "resources" or "placement" ? ["gang", "roles", Role, .. path]
+        : path;
 
     private void Put(string[] path, SpecNode value, Source?[] from)
     {
-        path = InRole(path);
+        path = Scoped(path);
         if (entries.Find(entry => entry.Path.SequenceEqual(path)) is { } earlier)
         {
             entries.Remove(earlier);
@@ -141,15 +153,16 @@ internal sealed class Draft(Ledger ledger)
         var why = $"{error.Message} {error.Hint}".TrimEnd();
         foreach (var entry in refused)
         {
-            var path = entry.Path is ["gang", "roles", _, .. var inRole] ? inRole : entry.Path;
-            if (path is ["apiVersion" or "kind" or "name" or "array" or "gang" or "count", ..]
+            var path = entry.Field is ["gang", "roles", _, .. var inRole] ? inRole : entry.Field;
+            if (path is ["apiVersion" or "kind" or "name" or "array" or "gang" or "count" or "dependsOn", ..]
+                or ["setup" or "inputs" or "volumes", ..]
                 or ["run", "script" or "command" or "image" or "interpreter"])
             {
                 throw new NotConvertibleException(entry.From.FirstOrDefault()?.Line ?? 0, error.Message, error.Hint);
             }
 
             if (entry.From.Length == 0) ledger.Note(0, isDropped: true, Words.Shown(entry.Path[^1]), why);
-            foreach (var source in entry.From) ledger.Refused(source, why);
+            foreach (var source in entry.From) ledger.Refused(source, why, changesOutcome: path[0] != "labels");
         }
 
         return refused;
@@ -158,5 +171,8 @@ internal sealed class Draft(Ledger ledger)
     private sealed record Entry(string[] Path, SpecNode Value, Source[] From)
     {
         public bool IsItem { get; init; }
+
+        /// <summary>The path within its step.</summary>
+        public string[] Field => Path is ["tasks", _, .. var inStep] ? inStep : Path;
     }
 }

@@ -13,6 +13,8 @@ internal sealed class ForeignVariables(Draft draft, Ledger ledger, Func<string, 
 {
     public const string Index = "${index}";
 
+    public const string CountDevices = "$(echo \"$LEPTON_DEVICES\" | tr , '\\n' | grep -c .)";
+
     /// <summary>Sets the variables that a script names, and those that programs read without being told.</summary>
     /// <returns>The lines that the script must begin with.</returns>
     public List<string> Provide(ForeignScript script, Regex names, IEnumerable<string> always)
@@ -26,6 +28,7 @@ internal sealed class ForeignVariables(Draft draft, Ledger ledger, Func<string, 
             if (valueOf(uses.Key) is not { } value)
             {
                 var shown = Words.Shown(uses.Key);
+                if (script.Text.Contains($"{uses.Key}=", StringComparison.Ordinal)) continue;
                 foreach (var line in lines) ledger.Note(line, isDropped: true, shown, "Lepton does not set it.");
                 continue;
             }
@@ -33,7 +36,7 @@ internal sealed class ForeignVariables(Draft draft, Ledger ledger, Func<string, 
             var needsShell = value != Index && value.Contains('$', StringComparison.Ordinal);
             if (needsShell) prelude.Add($"export {uses.Key}={value}");
             else draft.SetIn("run.env", uses.Key, value);
-            var where = needsShell ? "The first lines of the script set it." : $"run.env sets it to {value}.";
+            var where = needsShell ? "The spec sets it before your commands." : $"run.env sets it to {value}.";
             if (lines is [var first, ..]) ledger.Note(first, isDropped: false, uses.Key, where);
         }
 

@@ -2,36 +2,45 @@ using System.Text.RegularExpressions;
 
 namespace Lepton.Specs;
 
-/// <summary>Knows how each place of a shell script is quoted, so that a variable can be put there.</summary>
+/// <summary>Knows how each place of a shell script is quoted, and to which command it belongs.</summary>
 internal sealed partial class ShellQuotes
 {
+    private readonly string script;
     private readonly Quoting[] places;
 
-    private ShellQuotes(string script)
+    /// <summary>For each place, where its command begins.</summary>
+    private readonly int[] commands;
+
+    public ShellQuotes(string script)
     {
-        places = new Quoting[script.Length];
-        var open = new Stack<char>();
+        (this.script, places, commands) = (script, new Quoting[script.Length], new int[script.Length]);
+        var open = new Stack<(char Letter, int Command)>();
         var documents = new Queue<Match>();
-        for (var at = 0; at < script.Length; at++)
+        for (int at = 0, command = 0; at < script.Length; at++)
         {
-            var (letter, inside) = (script[at], open.TryPeek(out var top) ? top : '(');
+            var (letter, inside) = (script[at], open.TryPeek(out var top) ? top.Letter : '(');
             var quoting = inside switch { '\'' => Quoting.Single, '"' => Quoting.Double, _ => Quoting.None };
-            places[at] = quoting;
+            (places[at], commands[at]) = (quoting, command);
             if (quoting != Quoting.None && letter == inside) open.Pop();
             else if (quoting == Quoting.Single) continue;
-            else if (letter == '\\') at = Fill(at, at + 2, Quoting.Literal) - 1;
-            else if (letter == '(' && (quoting == Quoting.None || script[at - 1] == '$')) open.Push(letter);
+            else if (letter == '\\') at = Fill(at, at + 2, Quoting.Literal, command) - 1;
+            else if (letter == '(' && (quoting == Quoting.None || script[at - 1] == '$'))
+            {
+                open.Push((letter, command));
+                command = at + 1;
+            }
             else if (quoting == Quoting.Double) continue;
-            else if (letter == ')') open.TryPop(out _);
-            else if (letter is '\'' or '"') open.Push(letter);
+            else if (letter == ')') command = open.TryPop(out var outer) ? outer.Command : at + 1;
+            else if (letter is '\'' or '"') open.Push((letter, command));
             else if (letter == '#' && (at == 0 || char.IsWhiteSpace(script[at - 1])))
             {
-                at = Fill(at, EndOfLine(script, at), Quoting.Comment) - 1;
+                at = Fill(at, EndOfLine(script, at), Quoting.Comment, command) - 1;
             }
             else if (HereDocument().Match(script, at) is { Success: true } start) documents.Enqueue(start);
-            else if (letter == '\n')
+            else if (Separator().IsMatch(script, at))
             {
-                while (documents.TryDequeue(out var document)) at = SkipDocument(script, at, document);
+                while (letter == '\n' && documents.TryDequeue(out var document)) at = SkipDocument(at, document);
+                command = at + 1;
             }
         }
     }
@@ -44,6 +53,9 @@ internal sealed partial class ShellQuotes
         Literal,
         Comment,
     }
+
+    /// <summary>The text as one word in which the shell expands nothing.</summary>
+    public static string Word(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
     /// <summary>Puts variables in place of the matches outside of comments.</summary>
     /// <param name="script">The script.</param>
@@ -67,24 +79,31 @@ internal sealed partial class ShellQuotes
         });
     }
 
+    public bool Expands(int at) => places[at] is Quoting.None or Quoting.Double;
+
+    /// <summary>Quotes may hold commands, as for trap or sh -c, unless they belong to a command that prints.</summary>
+    public bool IsCall(int at) => places[at] != Quoting.Comment && !Message().IsMatch(script, commands[at])
+        && (places[at] == Quoting.None || StartOfQuotedCommand().IsMatch(script, at));
+
     private static int EndOfLine(string script, int at) =>
         script.IndexOf('\n', at) is >= 0 and var end ? end : script.Length;
 
-    private int Fill(int from, int until, Quoting quoting)
+    private int Fill(int from, int until, Quoting quoting, int command)
     {
         until = Math.Min(until, places.Length);
         places.AsSpan(from..until).Fill(quoting);
+        commands.AsSpan(from..until).Fill(command);
         return until;
     }
 
     /// <returns>The end of the line that closes the document.</returns>
-    private int SkipDocument(string script, int at, Match start)
+    private int SkipDocument(int at, Match start)
     {
         var quoting = start.Groups["quote"].Success ? Quoting.Literal : Quoting.Double;
         while (at < script.Length)
         {
             var from = at + 1;
-            at = Fill(from, EndOfLine(script, from), quoting);
+            at = Fill(from, EndOfLine(script, from), quoting, commands[start.Index]);
             if (script.AsSpan(from..at).Trim().SequenceEqual(start.Groups["end"].ValueSpan)) break;
         }
 
@@ -93,4 +112,16 @@ internal sealed partial class ShellQuotes
 
     [GeneratedRegex("""\G(?<!<)<<-?[ \t]*(?<quote>['"\\])?(?<end>[A-Za-z_][\w-]*)""")]
     private static partial Regex HereDocument();
+
+    [GeneratedRegex(@"\G(?:[\n;|`]|(?<![<>])&(?!>)|\{(?=\s))")]
+    private static partial Regex Separator();
+
+    [GeneratedRegex(
+        @"\G\s{0,200}(?:(?:then|do|else|1?>&2) {1,9}){0,3}"
+        + @"(?:(?:echo|printf|cat|die|fail|fatal|err(?:or)?|warn|info|log|usage|which|command -v|:)\s"
+        + @"|(?:local |readonly )?\w{0,40}(?i:usage|help|msg|message)\w{0,40}=)")]
+    private static partial Regex Message();
+
+    [GeneratedRegex("""\G(?<=(?:[\n;&|(`"']|\b(?:then|do|else|exec|sudo) )[ \t]{0,40}(?:/[\w/.-]{0,100})?)""")]
+    private static partial Regex StartOfQuotedCommand();
 }

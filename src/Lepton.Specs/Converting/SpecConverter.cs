@@ -18,7 +18,12 @@ public static partial class SpecConverter
 
     /// <param name="content">UTF-8, or UTF-16 with its mark, of at most <see cref="SpecLimits.TextBytes"/>.</param>
     /// <param name="name">The name of the job if the file gives none.</param>
-    public static Conversion Convert(ReadOnlySpan<byte> content, string name)
+    public static Conversion Convert(ReadOnlySpan<byte> content, string name) => Convert(content, name, []);
+
+    /// <param name="content">UTF-8, or UTF-16 with its mark, of at most <see cref="SpecLimits.TextBytes"/>.</param>
+    /// <param name="name">The name of the job if the file gives none.</param>
+    /// <param name="arguments">What follows the name of a batch script in the call of sbatch.</param>
+    public static Conversion Convert(ReadOnlySpan<byte> content, string name, IReadOnlyList<string> arguments)
     {
         var errors = new ErrorList();
         var text = TextChecks.Decode(content, errors)?.Replace("\r\n", "\n", StringComparison.Ordinal);
@@ -26,7 +31,7 @@ public static partial class SpecConverter
         {
             if (text is not null && string.IsNullOrWhiteSpace(text)) throw Unknown();
             if (text is not null && TextChecks.Pass(text, errors) && !ForeignText.IsFenced(text, errors)
-                && Convert(text, name, errors) is { } conversion)
+                && Convert(text, name, arguments, errors) is { } conversion)
             {
                 return conversion;
             }
@@ -39,7 +44,7 @@ public static partial class SpecConverter
         }
     }
 
-    private static Conversion? Convert(string text, string name, ErrorList errors)
+    private static Conversion? Convert(string text, string name, IReadOnlyList<string> arguments, ErrorList errors)
     {
         var ledger = new Ledger();
         var draft = new Draft(ledger);
@@ -48,17 +53,18 @@ public static partial class SpecConverter
         {
             var options = new SbatchOptions(text, ledger);
             roots = Bounded(options.All);
-            new SbatchConverter(options, draft, ledger).Convert(name);
+            new SbatchConverter(options, draft, ledger).Convert(name, arguments);
         }
         else
         {
+            if (arguments.Count > 0) throw new NotConvertibleException(0, "Only a batch script takes arguments.");
+            RefuseDstack(text);
             if (!ManifestOrTask().IsMatch(text)) throw Unknown();
             roots = Bounded(Documents(text, errors));
             if (errors.Any) return null;
             ConvertDocuments(roots, text, name, draft, ledger);
         }
 
-        new CommonFields(draft, ledger).NoteDefaults();
         var spec = draft.Finish();
         var notes = ledger.Close(roots);
         var yaml = Comments(notes) + YamlWriter.Write(spec, keepsLines: true);
@@ -71,19 +77,42 @@ public static partial class SpecConverter
     private static bool IsBatchScript(string text) => Directive().IsMatch(text)
         && (text.StartsWith("#!", StringComparison.Ordinal) || !ManifestOrTask().IsMatch(text));
 
+    private static void RefuseDstack(string text)
+    {
+        if (DstackType().Match(text) is not { Success: true } type || RunOrKind().IsMatch(text)) return;
+        throw new NotConvertibleException(
+            text.AsSpan(0, type.Index).Count('\n') + 1,
+            $"This is a {type.Groups[1].Value} of dstack, which lepton convert does not read.",
+            "Write a spec: `commands` are `run.script` there, and `resources.gpu` is `resources.accelerators`.");
+    }
+
     private static void ConvertDocuments(
         IReadOnlyList<Source> documents, string text, string name, Draft draft, Ledger ledger)
     {
-        var job = documents.FirstOrDefault(ManifestConverter.Reads)
-            ?? documents.FirstOrDefault(SkyPilotConverter.Reads)
-            ?? throw Unknown(documents.FirstOrDefault(document => document["kind"] is not null));
-        if (ManifestConverter.Reads(job)) new ManifestConverter(job, draft, ledger).Convert(name);
-        else new SkyPilotConverter(job, text.Split('\n'), draft, ledger).Convert(name);
+        var job = documents.FirstOrDefault(ManifestConverter.Reads);
+        if (job is null && documents.Any(SkyPilotConverter.Reads))
+        {
+            new SkyPilotFile(documents, text.Split('\n'), draft, ledger).Convert(name);
+            return;
+        }
+
+        if (job is null) throw Unknown(documents.FirstOrDefault(document => document["kind"] is not null));
         foreach (var other in documents.Where(document => document != job))
         {
-            var what = Words.Shown(other["kind"]?.Text ?? "document");
+            var kind = other["kind"]?.Text;
+            if (SkyPilotConverter.Reads(other) || kind is "Pod" or "JobSet" or [.., 'J', 'o', 'b'])
+            {
+                throw new NotConvertibleException(
+                    other.Line, "The file has several jobs, and a spec would run only one of them.",
+                    "Convert each from a file of its own.");
+            }
+
+            var what = Words.Shown(kind ?? "document");
             ledger.Dropped(other, $"This {what} is left out: a file gives one spec, from line {job.Line} here.");
         }
+
+        new ManifestConverter(job, draft, ledger).Convert(name);
+        new CommonFields(draft, ledger).NoteDefaults(text);
     }
 
     private static NotConvertibleException Unknown(Source? manifest = null) =>
@@ -135,10 +164,14 @@ public static partial class SpecConverter
     {
         var text = new StringBuilder();
         if (!notes.IsEmpty) text.Append("# Notes of lepton convert, with the lines of the original:\n");
-        foreach (var note in notes)
+        foreach (var group in notes.GroupBy(note => note.ChangesOutcome).OrderByDescending(group => group.Key))
         {
-            var line = note.Line > 0 ? $"line {note.Line}: {note.Text}" : note.Text;
-            text.Append("# ").Append(Unprintable().Replace(line, " ")).Append('\n');
+            text.Append(group.Key ? "#\n# These can change the job's outcome:\n" : "#\n# Routine:\n");
+            foreach (var note in group)
+            {
+                var line = note.Line > 0 ? $"line {note.Line}: {note.Text}" : note.Text;
+                text.Append("# ").Append(Unprintable().Replace(line, " ")).Append('\n');
+            }
         }
 
         return text.ToString();
@@ -149,6 +182,13 @@ public static partial class SpecConverter
 
     [GeneratedRegex(@"^ *(run|kind|setup|resources) *:|""(run|kind)""\s*:|\A\s*\{", RegexOptions.Multiline)]
     private static partial Regex ManifestOrTask();
+
+    [GeneratedRegex(
+        """^type *: *["']?(task|service|dev-environment|fleet|volume|gateway)\b""", RegexOptions.Multiline)]
+    private static partial Regex DstackType();
+
+    [GeneratedRegex("^(?:run|kind) *:", RegexOptions.Multiline)]
+    private static partial Regex RunOrKind();
 
     [GeneratedRegex(@"^---[ \t]*(?:#.*)?$", RegexOptions.Multiline)]
     private static partial Regex Separator();

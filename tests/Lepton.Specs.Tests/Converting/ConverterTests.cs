@@ -150,9 +150,10 @@ public sealed class ConverterTests
     public void The_manual_shows_what_the_converter_writes()
     {
         var blocks = File.ReadAllText(RepositoryRoot.PathOf("infra/docs/get-started/coming-from.md")).Split("```");
-        string Block(string language) =>
-            blocks.First(b => b.StartsWith(language, StringComparison.Ordinal))[language.Length..];
-        var parts = Regex.Split(Block("yaml\n"), @" *# \.\.\.\n").Select(Regex.Escape);
-        Assert.Matches($@"\A{string.Join(@"(.*SLURM.*\n)+", parts)}\z", new Converted(Block("text\n")).Yaml);
+        var notes = new Converted(blocks[1]["text\n".Length..]).Notes.OrderByDescending(note => note.ChangesOutcome);
+        var shown = blocks[3].Replace("\n    ", " ", StringComparison.Ordinal).Split("Routine:")
+            .SelectMany((group, at) => Regex.Matches(group, @"fit\.sbatch(?::(\d+))?: (.*)")
+                .Select(note => $"{at == 0} {note.Groups[1].Value.PadLeft(1, '0')} {note.Groups[2]}"));
+        Assert.Equal(notes.Select(note => $"{note.ChangesOutcome} {note.Line} {note.Text}"), shown);
     }
 }

@@ -15,7 +15,7 @@ public sealed class SbatchTests
         Assert.Equal((8000, 32L << 30), (spec.Resources!.MilliCpu, spec.Resources.MemoryBytes));
         Assert.Equal(new AcceleratorChoice("A100", 1, 1), Assert.Single(spec.Resources.Accelerators!.Choices));
         Assert.Equal(("${index}", "fast"), (converted.Variable("SLURM_ARRAY_TASK_ID"), converted.Variable("MODE")));
-        Assert.Equal(["9 --output", "13 module", "14 SLURM_JOB_ACCOUNT", "15 #SBATCH --qos=high"], converted.Dropped);
+        Assert.Equal(["13 module", "14 SLURM_JOB_ACCOUNT", "15 #SBATCH --qos=high"], converted.Dropped);
     }
 
     [Fact]

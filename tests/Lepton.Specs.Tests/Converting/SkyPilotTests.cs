@@ -22,6 +22,39 @@ public sealed class SkyPilotTests
     }
 
     [Theory]
+    [InlineData("ls b; [ $? = 0 ] || echo made >b")]
+    [InlineData("grep -q a /dev/null\n  echo made >b")]
+    public void Setup_goes_on_after_a_failed_command(string setup)
+    {
+        using var task = new ConvertedTask(new Converted($"setup: |\n  {setup}\nrun: cat b").Spec);
+        task.Build();
+        Assert.Equal("made", task.Output());
+    }
+
+    [Theory]
+    [InlineData("", "a; false")]
+    [InlineData("", "set -e; false; true")]
+    [InlineData("file_mounts: {/absent: 's3://b'}", "cp /absent/a .; true")]
+    public void Setup_fails_by_its_last_command_or_without_its_bucket(string mounts, string setup)
+    {
+        using var task = new ConvertedTask(new Converted($"{mounts}\nsetup: {setup}\nrun: a").Spec);
+        Assert.ThrowsAny<Xunit.Sdk.XunitException>(task.Build);
+    }
+
+    [Fact]
+    public void A_pipeline_becomes_a_job_with_all_its_steps()
+    {
+        var converted = new Converted(ForeignFiles.SkyPipeline);
+        var job = Texts.Accepted(converted.Yaml, Texts.InFolder);
+        var steps = converted.Spec.Tasks!.Select(step => $"{step.Name}<{string.Concat(step.DependsOn ?? [])}");
+        Assert.Equal("nightly", converted.Spec.Name);
+        Assert.Equal(["train<", "train-2<train", "step-3<train-2"], steps);
+        Assert.Equal([2, 1, 1], job.Groups.Select(group => group.Count));
+        Assert.Equal(["2", "3"], converted.Spec.Tasks!.Take(2).Select(step => step.Run!.Env![0].Value));
+        Assert.Empty(converted.Dropped);
+    }
+
+    [Theory]
     [InlineData("pip install 'a>=1' -r b.txt", false)]
     [InlineData("pip install -e a", true)]
     [InlineData("pip install a && python get.py", true)]
@@ -71,16 +104,6 @@ public sealed class SkyPilotTests
     [InlineData("https://example.com/a", "https://example.com/a")]
     public void A_bucket_becomes_an_input(string source, string uri) => Assert.Contains(
         $"data: \"{uri}\"\n", new Converted($"file_mounts:\n  /data: {source}\nrun: a").Yaml, StringComparison.Ordinal);
-
-    [Fact]
-    public void A_new_bucket_lies_in_the_checkpoint_folder()
-    {
-        var converted = new Converted("file_mounts: {/runs: {name: mine}}\nrun: echo a >/runs/b");
-        using var task = new ConvertedTask(converted.Spec);
-        task.Output();
-        Assert.Equal("sky-buckets", converted.Spec.Checkpoint!.Folder);
-        Assert.True(File.Exists(task.PathOf("saves/runs/b")));
-    }
 
     [Fact]
     public void The_exit_codes_of_a_recovery_ask_for_a_requeue()

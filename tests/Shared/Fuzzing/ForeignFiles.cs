@@ -92,6 +92,36 @@ internal static class ForeignFiles
           echo /models --port 8000 --max-len 8000
         """;
 
+    public const string SkyPipeline = """
+        name: nightly
+        ---
+        name: train
+        num_nodes: 2
+        envs:
+          EPOCHS: 2
+        resources:
+          accelerators: L4:1
+        file_mounts:
+          /data: s3://first
+          /models:
+            name: models
+        run: train /data --out /models
+        ---
+        name: train
+        envs:
+          EPOCHS: 3
+        file_mounts:
+          /data: s3://second
+        setup: git clone tools
+        run: train /data
+        ---
+        workdir: .
+        file_mounts:
+          /models:
+            name: models
+        run: evaluate /models
+        """;
+
     public const string Job = """
         apiVersion: v1
         kind: Service
@@ -196,5 +226,5 @@ internal static class ForeignFiles
                           cpu: 4
         """;
 
-    public static readonly string[] All = [SlurmArray, SlurmNodes, SkyPilot, SkyServe, Job, PyTorchJob];
+    public static readonly string[] All = [SlurmArray, SlurmNodes, SkyPilot, SkyServe, SkyPipeline, Job, PyTorchJob];
 }

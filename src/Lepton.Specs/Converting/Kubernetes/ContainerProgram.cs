@@ -74,7 +74,7 @@ internal sealed partial class ContainerProgram(Source container, Draft draft, Le
     }
 
     private static string ForShell(List<Piece> word) => word.Count == 0 ? "''" : string.Concat(word.Select(piece =>
-        piece.IsVariable ? $"\"${piece.Text}\"" : $"'{piece.Text.Replace("'", "'\\''", StringComparison.Ordinal)}'"));
+        piece.IsVariable ? $"\"${piece.Text}\"" : ShellQuotes.Word(piece.Text)));
 
     private void ConvertVariable(Source variable, bool isIndexed)
     {

@@ -34,6 +34,7 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         draft.CopyMap("labels", metadata?["labels"]);
         common.Queue(metadata?["labels"]?[QueueLabel]);
         ledger.Advise(metadata, field => field == "namespace" ? "Work belongs to a team and a `queue`." : null);
+        ledger.Routine(manifest, "metadata", "status");
     }
 
     private string ConvertJob()
@@ -89,7 +90,9 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         }
 
         ledger.Carried(spec["runtimeRef"]?.Leaves ?? []);
-        ledger.Changed(spec["runtimeRef"], "The runtime is not read. The members get the variables of torchrun.");
+        ledger.Changed(
+            spec["runtimeRef"], "The runtime is not read. The members get the variables of torchrun.",
+            changesOutcome: true);
         ConvertPolicy(spec);
         ledger.Advise(spec, field => field == "initializer" ? "Use `inputs`, which takes hf:// and buckets." : null);
         return "Gang";
@@ -117,7 +120,9 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         if (processes?.Text is { } each) draft.SetIn("run.env", "PET_NPROC_PER_NODE", Draft.Literal(each), processes);
         if (spec?["nprocPerNode"] is { Count: > 1 } several)
         {
-            ledger.Changed(several, "WORLD_SIZE counts the members. Only torchrun multiplies it by this number.");
+            ledger.Changed(
+                several, "WORLD_SIZE counts the members. Only torchrun multiplies it by this number.",
+                changesOutcome: true);
         }
 
         return "Gang";
@@ -215,6 +220,7 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         }
 
         ledger.Implied(policy?["suspend"], "false");
+        ledger.Routine(policy, "ttlSecondsAfterFinished", "cleanPodPolicy");
         ledger.Advise(policy, field => field switch
         {
             "ttlSecondsAfterFinished" => "The region's retention says how long ended jobs are kept.",

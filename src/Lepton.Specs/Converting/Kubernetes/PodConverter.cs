@@ -21,7 +21,13 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
         var main = containers.FirstOrDefault(container => container["name"]?.Is("pytorch", "tensorflow") == true)
             ?? containers.ElementAtOrDefault(0)
             ?? throw new NotConvertibleException(template?.Line ?? line, "The manifest has no container.");
-        foreach (var other in containers.Where(c => c != main)) ledger.Dropped(other, "A task is one container.");
+        if (containers.Concat(pod?["initContainers"]?.Items ?? []).FirstOrDefault(c => c != main) is { } other)
+        {
+            throw new NotConvertibleException(
+                other.Line, "The pod has several containers, and a task would run only one of them.",
+                "Remove the others, and move their work to `setup`, the command, or a step of a `kind: Job`.");
+        }
+
         if (main["name"] is { Text: not null } name)
         {
             ledger.Carried(name);
@@ -38,6 +44,9 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
         ledger.Implied(pod?["hostNetwork"], "true");
         ledger.Advise(main, AdviceOn);
         ledger.Advise(pod, AdviceOn);
+        ledger.Routine(main, "imagePullPolicy", "ports");
+        ledger.Routine(pod, "priorityClassName", "schedulerName", "topologySpreadConstraints");
+        ledger.Routine(template, "metadata");
     }
 
     /// <summary>Converts an image, its program and its resources. The trainer of a TrainJob has only these.</summary>
@@ -46,7 +55,7 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
         draft.Copy("run.image", main["image"]);
         new ContainerProgram(main, draft, ledger).Convert(isIndexed, provided);
         if (main["workingDir"] is { Text: { } folder } given) draft.Set("run.workdir", Draft.Literal(folder), given);
-        else ledger.Note(0, isDropped: false, "working folder", OwnFolder);
+        else ledger.Note(0, isDropped: false, "working folder", OwnFolder, changesOutcome: true);
         ConvertResources(resources);
     }
 
@@ -54,7 +63,6 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
     {
         "volumes" or "volumeMounts" =>
             "Use `files`, `inputs`, `outputs` or `volumes`. /dev/shm is as large as the task's memory.",
-        "initContainers" => "Use `setup`, or an earlier task of a `kind: Job`.",
         "envFrom" => "Name each variable in `run.env` or `run.secrets`.",
         "imagePullPolicy" or "imagePullSecrets" => "The node pulls an image that it lacks, with its own login.",
         "priorityClassName" => "Use `priority`, from 0 to 100.",

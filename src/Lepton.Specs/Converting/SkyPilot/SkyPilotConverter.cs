@@ -9,12 +9,7 @@ namespace Lepton.Specs;
 /// <param name="ledger">The notes.</param>
 internal sealed partial class SkyPilotConverter(Source task, string[] lines, Draft draft, Ledger ledger)
 {
-    private const string CountDevices = "$(echo \"$LEPTON_DEVICES\" | tr , '\\n' | grep -c .)";
-
     private const string Addresses = "\"$(echo \"$LEPTON_GANG_ADDRESSES\" | tr , '\\n')\"";
-
-    /// <summary>The folder stays where setup ran, since a virtual environment in it holds its own path.</summary>
-    private const string SetupFolder = "\"$LEPTON_ENV_DIR/workdir\"";
 
     private static readonly string[] s_always =
     [
@@ -22,14 +17,27 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
         "SKYPILOT_TASK_ID",
     ];
 
+    private static readonly string[] s_fields =
+    [
+        "name", "workdir", "num_nodes", "resources", "envs", "secrets", "volumes", "file_mounts", "setup", "config",
+        "service", "experimental",
+    ];
+
     private readonly CommonFields common = new(draft, ledger);
+
+    public string Kind => IsService ? "Service" : IsGang ? "Gang" : "Task";
+
+    private bool IsService => task["service"] is { Kind: NodeKind.Map };
 
     private bool IsGang => task["num_nodes"]?.Count > 1;
 
-    public static bool Reads(Source document) =>
-        document["kind"] is null && (document["run"] ?? document["setup"] ?? document["resources"]) is not null;
+    /// <summary>Files of other systems have `resources` too, and their commands in another field.</summary>
+    public static bool Reads(Source document) => document["kind"] is null && (document["run"] is not null
+        || ((document["setup"] ?? document["resources"]) is not null
+            && document.Fields.All(field => s_fields.Contains(field.Name))));
 
-    public void Convert(string name)
+    /// <summary>Converts all but the name.</summary>
+    public void Convert()
     {
         if (task["run"] is not { Text: { } program } run || string.IsNullOrWhiteSpace(program))
         {
@@ -38,10 +46,9 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
                 "Lepton starts no idle clusters. Add the commands.");
         }
 
-        var service = task["service"] is { Kind: NodeKind.Map } ? new SkyPilotService(task, draft, ledger) : null;
-        common.Header(service is not null ? "Service" : IsGang ? "Gang" : "Task", task["name"], name);
-        if (IsGang) draft.Copy("gang", task["num_nodes"]);
-        ledger.Implied(task["num_nodes"], "1");
+        foreach (var field in new[] { run, task["setup"] }) ForeignScript.RefuseLong(field?.Text, field?.Line ?? 0);
+        var service = IsService ? new SkyPilotService(task, draft, ledger) : null;
+        ConvertNodes();
         if (task["workdir"]?.Text is not ['~', ..]) draft.Copy("files", task["workdir"]);
         var gpus = new SkyPilotResources(task["resources"], draft, ledger).Convert();
         ConvertVariables(service);
@@ -49,12 +56,13 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
         var script = ScriptOf(run);
         var prelude = new ForeignVariables(draft, ledger, variable => ValueOf(variable, gpus))
             .Provide(script, Variable(), s_always);
-        if (ConvertSetup(mounts)) prelude.Add($"cp -a --reflink=auto --remove-destination {SetupFolder}/. . || exit");
+        prelude.AddRange(ConvertSetup(mounts));
         prelude.AddRange(mounts.Prelude(isSetup: false));
         NoteCommands(script);
         program = mounts.Rewrite(script, isSetup: false);
         program = service?.Convert(script.With(program)) ?? program;
         draft.Set("run.script", ForeignScript.WithPrelude("#!/bin/bash\n" + program, prelude), run);
+        common.NoteDefaults(program);
         ledger.Advise(task, field => field switch
         {
             "workdir" => "`files` takes a folder, relative to the spec or absolute, without ~.",
@@ -76,55 +84,40 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
         foreach (var secret in task["secrets"]?.Fields ?? []) common.Secret(secret.Name, secret.Name, secret, secret);
     }
 
-    /// <returns>True if the environment keeps a working folder for the task to copy.</returns>
-    private bool ConvertSetup(SkyPilotMounts mounts)
+    /// <returns>The lines that give the task the files of its setup.</returns>
+    private string[] ConvertSetup(SkyPilotMounts mounts)
     {
-        if (task["setup"] is not { Text: { } text } setup) return false;
+        if (task["setup"] is not { Text: not null } setup) return [];
         var script = ScriptOf(setup);
         NoteCommands(script);
-        var replaced = mounts.PlacesIn(text);
-        if (script.Find(Home()).FirstOrDefault(path => !replaced.Contains(path.Index)) is { } home)
-        {
-            ledger.Note(
-                script.LineOf(home), isDropped: true, "home folder",
-                "What setup writes there may be gone when the task runs. Write to the working folder.");
-        }
-
         foreach (var variable in script.Find(Variable()))
         {
             var shown = Words.Shown(variable.Value);
             ledger.Note(script.LineOf(variable), isDropped: true, shown, "It is not set in setup.");
         }
 
-        const string When = "It runs once on each node, without GPUs, and stops at the first error.";
-        var rewritten = mounts.Rewrite(script, isSetup: true);
-        var lines = text.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n');
-        if (rewritten == text && !mounts.HasLinks && lines.All(OnlyInstalls().IsMatch))
-        {
-            draft.Set("setup.script", text, setup);
-            ledger.Changed(setup, $"{When} Tasks get what pip installs.");
-            return false;
-        }
+        return new SkyPilotSetup(task, mounts, draft, ledger).Convert(setup, script);
+    }
 
-        // An environment is built anew when a variable changes that its script names, also in a comment.
-        var names = (task["envs"]?.Fields ?? []).Select(variable => variable.Name)
-            .Where(name => draft.Has($"run.env.{name}") && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
-            .Where(name => !draft.IsText($"run.env.{name}", "${port}")).Select(name => $" ${name}").ToList();
-        List<string> prelude = names.Count > 0 ? [$"# It runs again when these change:{string.Concat(names)}"] : [];
-        prelude.AddRange([$"cp -a . {SetupFolder}", $"cd {SetupFolder}", "rm -rf .lepton-*"]);
-        prelude.AddRange(mounts.Prelude(isSetup: true));
-        draft.Set("setup.script", string.Join('\n', [.. prelude, rewritten]), setup);
-        if (draft.Has("files")) draft.Set("setup.key", Draft.Texts("."));
-        ledger.Changed(
-            setup, $"{When} Each task gets a copy of its working folder. A changed file or variable runs it again.");
-        return true;
+    private void ConvertNodes()
+    {
+        if (task["num_nodes"] is not { } nodes) return;
+        if (nodes.Count is not > 0) throw new NotConvertibleException(nodes.Line, "num_nodes is no number above 0.");
+        ledger.Carried(nodes);
+        if (!IsGang) return;
+        draft.Copy("gang", nodes);
+        draft.Set("run.interpreter", SkyPilotGang.Interpreter);
+        ledger.Changed(nodes, SkyPilotGang.Note);
     }
 
     private void NoteCommands(ForeignScript script)
     {
-        foreach (var command in script.Find(MachineCommand()))
+        MachineCommands.Report(script, ledger);
+        foreach (var command in script.Calls(MachineCommand()))
         {
+            if (command.Groups["mpi"].Success && !IsGang) continue;
             var advice = command.Groups["root"].Success ? "Tasks are not root. Put system packages in `run.image`."
+                : command.Groups["mpi"].Success ? "It reaches no other member. Set `gang.mpi`, and name no hosts."
                 : "The environment of `setup` is active already. For conda, use `setup: environment.yml`.";
             ledger.Note(script.LineOf(command), isDropped: true, command.Value, advice);
         }
@@ -142,8 +135,8 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
         "NODE_RANK" => IsGang ? "\"$LEPTON_GANG_RANK\"" : "0",
         "NUM_NODES" => IsGang ? "\"$LEPTON_GANG_SIZE\"" : "1",
         "NODE_IPS" => IsGang ? Addresses : "127.0.0.1",
-        "NUM_GPUS_PER_NODE" => gpus ?? CountDevices,
-        "TASK_ID" => "\"${LEPTON_TASK_ID%/*}\"",
+        "NUM_GPUS_PER_NODE" => gpus ?? ForeignVariables.CountDevices,
+        "TASK_ID" => $"\"${{LEPTON_TASK_ID%/*}}{(draft.Step is { } step ? $"-{step}" : "")}\"",
         _ => null,
     };
 
@@ -153,14 +146,8 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
     [GeneratedRegex("TOKEN|SECRET|PASSWORD|_KEY")]
     private static partial Regex SecretName();
 
-    [GeneratedRegex(@"(?<![\w/.=-])~(?![\w=.])|\$HOME\b|\$\{HOME\}")]
-    private static partial Regex Home();
-
     [GeneratedRegex(
-        @"\A\s*(?:#.*|set -\w+|(?:(?:python3? -m )?pip3?|(?:sudo )?apt(?:-get)?) (?:(?:un)?install|update)"
-        + @"(?!.* (?:-e|-t|--editable|--target)\b)(?:[^;&|>`('""]|'[^']*'|""[^""`(]*"")*)?\z")]
-    private static partial Regex OnlyInstalls();
-
-    [GeneratedRegex(@"\b(?:(?<root>sudo|(?<!sudo )apt(?:-get)? install)|conda (?:activate|create|install))\b")]
+        @"\b(?:(?<root>sudo|(?<!sudo )apt(?:-get)? install)|conda (?:activate|create|install)"
+        + @"|(?<mpi>mpirun|mpiexec))\b")]
     private static partial Regex MachineCommand();
 }

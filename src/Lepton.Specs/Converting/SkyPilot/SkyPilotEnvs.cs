@@ -20,6 +20,9 @@ internal static partial class SkyPilotEnvs
         return isWhole ? filled : null;
     }
 
+    /// <summary>The text for double quotes of a shell, which stops at a variable without a value.</summary>
+    public static string Required(string text) => Reference().Replace(text, "$${${name}:?}");
+
     [GeneratedRegex(@"\$(?:(?<name>[A-Za-z_]\w*)|\{(?<name>[A-Za-z_]\w*)\})")]
     private static partial Regex Reference();
 }

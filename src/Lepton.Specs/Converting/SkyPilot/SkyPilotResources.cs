@@ -48,7 +48,14 @@ internal sealed partial class SkyPilotResources(Source? resources, Draft draft, 
         }
 
         ConvertSpot();
-        foreach (var map in Alternatives().Append(resources)) ledger.Advise(map, AdviceOn);
+        foreach (var map in Alternatives().Append(resources))
+        {
+            ledger.Advise(map, AdviceOn);
+            ledger.Routine(
+                map, "cloud", "infra", "region", "zone", "use_spot", "disk_tier", "network_tier", "ports", "autostop",
+                "job_recovery", "spot_recovery");
+        }
+
         return gpus;
     }
 

@@ -29,6 +29,7 @@ internal sealed partial class SkyPilotService(Source task, Draft draft, Ledger l
         ledger.Advise(policy, field => field == "target_qps_per_replica"
             ? "Lepton scales by open requests. Set `replicas.target` to this rate times the seconds of a request."
             : null);
+        ledger.Routine(Service, "replica_policy", "load_balancing_policy");
         ledger.Implied(Service["load_balancing_policy"], "least_load");
         ledger.Note(
             Service.Line, isDropped: false, "service",

@@ -11,16 +11,25 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
     /// <summary>The most indexes of a list with gaps, which the script has to spell out.</summary>
     private const int ListedIndexes = 2_000;
 
+    /// <summary>The options that affect only when and how fast a job runs, and who hears of it.</summary>
+    private static readonly string[] s_routine =
+    [
+        "mail-type", "mail-user", "account", "qos", "nice", "priority", "comment", "wckey", "reservation", "clusters",
+        "time-min", "hint", "threads-per-core", "cores-per-socket", "sockets-per-node", "ntasks-per-core",
+        "ntasks-per-socket", "cpu-freq", "gpu-freq", "mem-bind", "gres-flags", "switches", "contiguous",
+        "oversubscribe", "wait-all-nodes", "profile", "parsable", "quiet", "verbose", "open-mode",
+    ];
+
     private readonly CommonFields common = new(draft, ledger);
     private readonly Dictionary<string, string> ofArray = new(StringComparer.Ordinal);
 
-    public void Convert(string name)
+    public void Convert(string name, IReadOnlyList<string> arguments)
     {
         if (!options.HasCommands) throw new NotConvertibleException(0, "The batch script has no command.");
         var script = new SlurmImage(options, draft, ledger).Convert();
         var commands = new SlurmCommands(script, ledger);
         var allocation = new SlurmAllocation(options, commands, draft, ledger);
-        var isArray = ConvertArray(allocation.IsGang);
+        var isArray = ConvertArray(allocation);
         common.Header(allocation.IsGang ? "Gang" : isArray ? "TaskArray" : "Task", options["job-name"], name);
         common.Queue(options["partition"]);
         allocation.Convert();
@@ -31,10 +40,13 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         ConvertRecovery(commands);
         ConvertExport();
 
-        ConvertScript(script, commands, allocation);
+        var variables = new SlurmVariables(options, allocation, ofArray);
+        new SbatchProgram(options, allocation, draft, ledger).Convert(script, commands, variables, arguments);
+        common.NoteDefaults(script.Text);
+        ledger.Routine(s_routine.Select(option => options[option]));
         foreach (var option in options.Effective)
         {
-            if (AdviceOn(option) is { } advice) ledger.Dropped(option, advice);
+            if (AdviceOn(option) is { } advice) ledger.Dropped(option, advice, !s_routine.Contains(option.Name));
         }
     }
 
@@ -42,7 +54,6 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
 
     private static string? AdviceOn(Source option) => option.Name switch
     {
-        "output" or "error" or "open-mode" => "Lepton keeps the log: `lepton logs`.",
         "mail-type" or "mail-user" => "Lepton sends no mail. `notify` calls a webhook at the end.",
         "account" => "Work is accounted to the team that submits it.",
         "qos" or "nice" or "priority" => "Use `priority`, from 0 to 100, or another queue.",
@@ -54,32 +65,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         _ => null,
     };
 
-    /// <summary>The commands stay as they are, so a shell expands them once, as it did under Slurm.</summary>
-    private void ConvertScript(ForeignScript script, SlurmCommands commands, SlurmAllocation allocation)
-    {
-        var interpreter = ShellText.InterpreterOf(options.Script.Text) ?? ["/bin/bash"];
-        var isShell = interpreter.Any(word => ShellText.IsShell(word) && Path.GetFileName(word) != "fish");
-        commands.Report(isShell);
-        var slurm = new SlurmVariables(options, allocation, ofArray);
-        var prelude = new ForeignVariables(draft, ledger, slurm.ValueOf)
-            .Provide(options.Script, SlurmVariables.Name(), slurm.Always());
-        if (commands.CallsSrun && allocation.Merged > 1 && !draft.Has("run.env.OMP_NUM_THREADS"))
-        {
-            draft.SetIn("run.env", "OMP_NUM_THREADS", Text(Math.Max(1, allocation.Cpus / allocation.Merged)));
-        }
-
-        var callsSlurm = commands.NeedsInterpreter || draft.Has("preemption.requeue");
-        List<string> before = allocation.IsGang || callsSlurm ? ["lepton-sbatch"] : [];
-        // The profile of a login shell may replace the PATH.
-        var isLogin = interpreter.Any(word => word is "--login" || (word is ['-', not '-', ..] && word.Contains('l')));
-        if (before.Count > 0 && isLogin) prelude.Add("PATH=\"$LEPTON_SLURM_DIR:$PATH\"");
-        if (!isShell) before.AddRange(["/bin/sh", "-c", string.Join('\n', [.. prelude, "exec \"$@\""]), "sh"]);
-        if (before.Count > 0) draft.Set("run.interpreter", Draft.Texts([.. before, .. interpreter]));
-        var lines = script.Text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
-        draft.Set("run.script", ForeignScript.WithPrelude(string.Join('\n', lines), isShell ? prelude : []));
-    }
-
-    private bool ConvertArray(bool isGang)
+    private bool ConvertArray(SlurmAllocation allocation)
     {
         if (options["array"] is not { } array) return false;
         if (SlurmValues.Array(array.Text) is not var (ranges, parallelism))
@@ -88,10 +74,11 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
                 array.Line, $"--array {Words.Shown(array.Text!)} is no list of indexes.", "For example 1-100%4.");
         }
 
-        if (isGang)
+        if (Math.Min(allocation.Nodes, allocation.Tasks) > 1)
         {
-            ledger.Dropped(array, $"The spec is one gang. Submit it for each index, with --set run.env.{TaskId}=N.");
-            return false;
+            throw new NotConvertibleException(
+                array.Line, "Each index of this array has several nodes, but a spec is an array or a gang.",
+                $"Remove --array, and submit the spec once for each index, with --set run.env.{TaskId}=N.");
         }
 
         var count = ranges.Sum(range => (long)range.Count);
@@ -172,7 +159,8 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         (string Name, string Value)[] fields =
             [("attribute", "node"), ("operator", comparison), ("value", nodes.Text!)];
         draft.Append("placement.constraints", Draft.Map(fields.Select(f => (f.Name, SpecNode.OfText(f.Value)))), nodes);
-        if (name == "nodelist") ledger.Changed(nodes, "Tasks run only on these nodes, and may leave some unused.");
+        if (name != "nodelist") return;
+        ledger.Changed(nodes, "Tasks run only on these nodes, and may leave some unused.", changesOutcome: true);
     }
 
     private void ConvertFolder()
@@ -180,6 +168,9 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         if (options["chdir"] is { Text: ['/', ..] } folder)
         {
             draft.Set("run.workdir", Draft.Literal(folder.Text), folder);
+            ledger.Changed(
+                folder, "The node needs this folder, and the files stay there. Name its file system under `volumes`.",
+                changesOutcome: true);
             return;
         }
 
@@ -193,10 +184,11 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
     {
         if (options["export"] is not { } export) return;
         ledger.Implied(export, "NONE", "NIL");
+        const string Advice = "Tasks get no variables from your shell. Use `run.env`.";
         foreach (var part in export.Is("NONE", "NIL") ? [] : export.Text!.Split(','))
         {
             if (part.Split('=', 2) is [var name, var value]) draft.SetIn("run.env", name, Draft.Literal(value), export);
-            else ledger.Dropped(export, $"{Words.Shown(part)}: Tasks get no variables from your shell. Use `run.env`.");
+            else ledger.Dropped(export, $"{Words.Shown(part)}: {Advice}", changesOutcome: part != "ALL");
         }
     }
 

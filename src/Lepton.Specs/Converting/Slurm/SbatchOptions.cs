@@ -29,13 +29,7 @@ internal sealed partial class SbatchOptions
     public SbatchOptions(string text, Ledger ledger)
     {
         this.ledger = ledger;
-        if (text.Length > 2 * SpecLimits.ValueChars)
-        {
-            throw new NotConvertibleException(
-                0, $"The script is longer than the {Words.Number(SpecLimits.ValueChars)} characters of run.script.",
-                "Move its commands to a file that it calls.");
-        }
-
+        ForeignScript.RefuseLong(text, 0);
         var lines = text.Split('\n');
         var isHeader = true;
         for (var i = 0; i < lines.Length && all.Count <= SpecConverter.MostValues; i++)
@@ -50,7 +44,9 @@ internal sealed partial class SbatchOptions
             else if (line.TrimStart().StartsWith(Mark, StringComparison.Ordinal))
             {
                 var why = isHeader ? "it is indented" : "it follows a command";
-                ledger.Note(i + 1, isDropped: true, Words.Shown(line.Trim()), $"sbatch ignores it too: {why}.");
+                ledger.Note(
+                    i + 1, isDropped: true, Words.Shown(line.Trim()), $"sbatch ignores it too: {why}.",
+                    changesOutcome: false);
             }
         }
 
@@ -115,7 +111,7 @@ internal sealed partial class SbatchOptions
     {
         all.Add(option);
         if (option.Name.Length == 0) return;
-        if (last.TryGetValue(option.Name, out var earlier)) ledger.Dropped(earlier, $"Line {option.Line} replaces it.");
+        ledger.Dropped(this[option.Name], $"Line {option.Line} replaces it.", changesOutcome: false);
         last[option.Name] = option;
     }
 

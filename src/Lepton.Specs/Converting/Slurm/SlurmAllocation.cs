@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Lepton.Specs;
 
@@ -6,7 +7,7 @@ namespace Lepton.Specs;
 /// Turns what a batch script asks of its nodes into the resources of one Lepton task. Each node is a member of a gang.
 /// If the script leaves the nodes to Slurm, each task of srun is one.
 /// </summary>
-internal sealed class SlurmAllocation
+internal sealed partial class SlurmAllocation
 {
     private readonly SbatchOptions options;
     private readonly Draft draft;
@@ -17,13 +18,14 @@ internal sealed class SlurmAllocation
     {
         (this.options, this.draft, this.ledger) = (options, draft, ledger);
         var (nodes, tasks, perNode) = (NodesAsked(), Positive("ntasks"), Positive("ntasks-per-node"));
+        RefuseUncounted(("nodes", nodes), ("ntasks", tasks), ("ntasks-per-node", perNode));
         Nodes = nodes ?? (tasks is { } all && perNode is { } most ? Share(all, most) : 1);
         Tasks = tasks ?? (Nodes * (perNode ?? 1));
         TasksPerNode = Share(Tasks, Nodes);
         isSpread = commands.CallsSrun && (nodes ?? perNode) is null
             && (options["gres"] ?? options["gpus-per-node"] ?? options["array"]) is null;
-        // A file that the script calls may hold the srun. That guess must cost neither an array nor idle members.
-        var usesNodes = commands.CallsSrun || (!commands.CallsMpi && options["array"] is null);
+        // A file that the script calls may hold the srun. With mpirun, further members would be idle.
+        var usesNodes = commands.CallsSrun || !commands.CallsMpi;
         Members = isSpread ? Tasks : usesNodes ? Math.Min(Nodes, Tasks) : 1;
         if (nodes is not null) Shape.Add(options["nodes"]!);
         if (tasks is not null) Shape.Add(options["ntasks"]!);
@@ -39,6 +41,8 @@ internal sealed class SlurmAllocation
     public long Members { get; }
 
     public bool IsGang => Members > 1;
+
+    public bool HasWholeNode => draft.Has("resources.wholeNode");
 
     public long CpusPerTask => Positive("cpus-per-task") ?? 1;
 
@@ -67,11 +71,13 @@ internal sealed class SlurmAllocation
         var message = IsGang
             ? $"A gang has a member for each {(isSpread ? "task" : "node")}, and the first one runs the script. "
                 + "Members may share a machine. srun copies changes of the working folder between them."
-            : "The script is one task with the resources of its first node. For MPI across nodes, see job-gangs.md.";
+            : "The script is one task with the resources of its first node. For MPI across nodes, see gang-rules.md.";
         if (Tasks > 1 || Nodes > 1 || Positive("ntasks-per-node") > 1)
         {
             var seeFirst = $"See {Shape[0].Path}.";
-            foreach (var option in Shape) ledger.Changed(option, option == Shape[0] ? message : seeFirst);
+            if (!IsGang && Nodes == 1) message = "The script is one task with the resources of all Slurm tasks.";
+            ledger.Changed(Shape[0], message, changesOutcome: !IsGang && Nodes > 1);
+            foreach (var option in Shape.Skip(1)) ledger.Changed(option, seeFirst);
         }
 
         ConvertGpus();
@@ -83,6 +89,22 @@ internal sealed class SlurmAllocation
     private static long Share(long all, long among) => (all + among - 1) / among;
 
     private long? Positive(string name) => options[name]?.Count is > 0 and <= 1_000_000 and var count ? count : null;
+
+    /// <summary>With fewer tasks than Slurm starts, a job could succeed with a part of its work.</summary>
+    private void RefuseUncounted(params (string Name, long? Count)[] counts)
+    {
+        foreach (var (name, count) in counts)
+        {
+            if (count is not null || options[name] is not { } option) continue;
+            throw new NotConvertibleException(
+                option.Line, $"{option.Path} {Words.Shown(option.Text!)} is no number from 1 to 1,000,000.");
+        }
+
+        var byGpus = options["ntasks-per-gpu"] ?? (options["gpus"] is null ? null : options["gpus-per-task"]);
+        if (byGpus is null || (options["ntasks"] ?? options["ntasks-per-node"]) is not null) return;
+        throw new NotConvertibleException(
+            byGpus.Line, $"The number of tasks follows from {byGpus.Path}.", "Name it with --ntasks.");
+    }
 
     private long? NodesAsked()
     {
@@ -111,7 +133,7 @@ internal sealed class SlurmAllocation
             if (SlurmValues.Gpus(text) is not var (model, count)) continue;
             if (taken is not null)
             {
-                ledger.Dropped(options[name], $"The GPUs are taken from {taken.Path}.");
+                ledger.Dropped(options[name], $"The GPUs are taken from {taken.Path}.", changesOutcome: false);
                 continue;
             }
 
@@ -122,7 +144,7 @@ internal sealed class SlurmAllocation
             var share = IsGang && count % among != 0
                 ? $"Members share no GPU. Each gets {Gpus}, so the gang needs {Gpus * Members}."
                 : $"Each task gets {Gpus} of these {count} GPUs.";
-            if (among > 1) ledger.Changed(taken, share);
+            if (among > 1) ledger.Changed(taken, share, changesOutcome: !IsGang);
             if (name == "gres" && gres.Length > 1) ledger.Dropped(taken, "Only its first GPU entry is in the spec.");
         }
     }
@@ -144,12 +166,24 @@ internal sealed class SlurmAllocation
         if (Sharing == 1)
         {
             draft.Set("resources.wholeNode", Rules.Flag.Write(true), exclusive, allMemory);
+            if (Gpus == 0) ConvertUnnamedGpus((exclusive ?? allMemory)!);
             return;
         }
 
         const string Advice = "Several members share each node. `resources.wholeNode` gives each one a node.";
         ledger.Dropped(exclusive, Advice);
         ledger.Dropped(allMemory, Advice);
+    }
+
+    /// <summary>Under Slurm the partition decides what a whole node has. Lepton takes the smallest node.</summary>
+    private void ConvertUnnamedGpus(Source option)
+    {
+        var usesGpus = options.Script.Find(GpuWord()).Any() || GpuWord().IsMatch(options["partition"]?.Text ?? "");
+        if (usesGpus) draft.Set("resources.gpus", 1);
+        var node = usesGpus ? "that has a GPU" : "of the fleet, which may have none";
+        ledger.Changed(
+            option, $"The script asks for no GPUs, so a task gets the smallest node {node}. Set `resources.gpus`.",
+            changesOutcome: true);
     }
 
     private void ConvertMemory()
@@ -165,4 +199,7 @@ internal sealed class SlurmAllocation
             return;
         }
     }
+
+    [GeneratedRegex("gpu|cuda|nccl|nvidia|torchrun|deepspeed", RegexOptions.IgnoreCase)]
+    private static partial Regex GpuWord();
 }

@@ -22,6 +22,7 @@ internal sealed partial class SlurmImage(SbatchOptions options, Draft draft, Led
         var images = named.Select(ImageOf).Distinct().ToList();
         if (images is not [{ } image] || script.Find(AnyCall()).Any(any => !calls.Exists(c => c.Index == any.Index)))
         {
+            RefuseSquashFs(named, usesEnroot: directive is not null || script.Find(Enroot()).Any());
             const string Why = "`run.image` takes one image for the whole script: a name, or the absolute path of a "
                 + ".sif file.";
             ledger.Dropped(directive, Why);
@@ -29,7 +30,7 @@ internal sealed partial class SlurmImage(SbatchOptions options, Draft draft, Led
             {
                 ledger.Note(
                     script.LineOf(call), isDropped: false, call.Groups[1].Value,
-                    $"The call stays, so the nodes need that program. {Why}");
+                    $"The call stays, so the nodes need that program. {Why}", changesOutcome: true);
             }
 
             return script;
@@ -58,15 +59,30 @@ internal sealed partial class SlurmImage(SbatchOptions options, Draft draft, Led
     private void Report(ForeignScript script, Match call)
     {
         var (line, subject) = (script.LineOf(call), call.Groups["subject"].Value);
-        ledger.Note(line, isDropped: false, subject, "The whole script runs in this image, which needs its shell.");
+        ledger.Note(
+            line, isDropped: false, subject, "The whole script runs in this image, which needs its shell.",
+            changesOutcome: true);
         foreach (var bind in call.Groups["bind"].Captures.Select(bind => $"--bind {Words.Shown(bind.Value)}"))
         {
             ledger.Note(line, isDropped: true, bind, Mounts);
         }
     }
 
-    /// <summary>Returns null for a word that names no image which a spec can have.</summary>
-    private string? ImageOf(string word)
+    /// <summary>The image of Pyxis often stands in a variable or an array, so any such file counts as that.</summary>
+    private void RefuseSquashFs(IEnumerable<string> named, bool usesEnroot)
+    {
+        var (script, texts) = (options.Script, named.Select(Resolved).ToList());
+        var file = SquashFs().Matches(script.Text).FirstOrDefault(match =>
+            (usesEnroot && !script.IsComment(match))
+            || texts.Exists(text => text.EndsWith(match.Value, StringComparison.Ordinal)));
+        if (file is null) return;
+        throw new NotConvertibleException(
+            script.LineOf(file), $"{Words.Shown(file.Value)} is a SquashFS image, which Lepton does not run.",
+            "Name the registry's image that it was imported from, or the absolute path of a .sif file.");
+    }
+
+    /// <summary>The text of a word, or of the variable that it is, if the script sets that once.</summary>
+    private string Resolved(string word)
     {
         var text = Unquoted(word);
         if (Variable().Match(text) is { Success: true } variable)
@@ -76,9 +92,16 @@ internal sealed partial class SlurmImage(SbatchOptions options, Draft draft, Led
             text = values.ToList() is [var only] ? Unquoted(only.Groups[2].Value) : "";
         }
 
+        return text;
+    }
+
+    /// <summary>Returns null for a word that names no image which a spec can have.</summary>
+    private string? ImageOf(string word)
+    {
         // Pyxis writes REGISTRY#NAME.
-        var name = text.Replace("docker://", "", StringComparison.Ordinal).Replace('#', '/');
-        var isFile = name is ['/' or '.', ..] || Path.GetExtension(name) is ".sif" or ".simg" or ".img" or ".sqsh";
+        var name = Resolved(word).Replace("docker://", "", StringComparison.Ordinal).Replace('#', '/');
+        var isFile = name is ['/' or '.', ..] || Path.GetExtension(name) is ".sif" or ".simg" or ".img"
+            || SquashFs().IsMatch(name);
         return !ImageName().IsMatch(name) || (isFile && !(name[0] == '/' && Path.GetExtension(name) == ".sif"))
             ? null
             : name;
@@ -95,6 +118,12 @@ internal sealed partial class SlurmImage(SbatchOptions options, Draft draft, Led
 
     [GeneratedRegex(@"(?<![\w./-])(apptainer|singularity)(?= +(?:-\S+ +)*(?:exec|run|shell|instance|pull|build)\b)")]
     private static partial Regex AnyCall();
+
+    [GeneratedRegex(@"--container-image\b|\benroot\b")]
+    private static partial Regex Enroot();
+
+    [GeneratedRegex(@"(?<![\w.+-])[\w.+-]*\.(?:sqsh|sqfs|squashfs)\b")]
+    private static partial Regex SquashFs();
 
     [GeneratedRegex(@"(?<module>\bmodule +(?:load|add) +(?i:apptainer|singularity)[\w./-]*)(?=[ \t]*(?:\n|\z))")]
     private static partial Regex Module();

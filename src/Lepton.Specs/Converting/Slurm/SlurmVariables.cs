@@ -26,7 +26,7 @@ internal sealed partial class SlurmVariables(
             (options["ntasks-per-node"] is not null || (hasTasks && allocation.Merged == 1), "NTASKS_PER_NODE"),
             (options["cpus-per-task"] is not null, "CPUS_PER_TASK"),
             (options["gpus-per-node"] is not null, "GPUS_PER_NODE"),
-            (allocation.Gpus > 0, "GPUS_ON_NODE"),
+            (allocation.Gpus > 0 || allocation.HasWholeNode, "GPUS_ON_NODE"),
             (ofArray.Count > 0, "ARRAY_JOB_ID"),
         ];
         var names = groups.Where(group => group.IsSet).SelectMany(group => group.Names.Split(' '));
@@ -53,10 +53,13 @@ internal sealed partial class SlurmVariables(
         "JOB_NODELIST" or "NODELIST" => allocation.IsGang ? "\"$LEPTON_GANG_ADDRESSES\"" : "127.0.0.1",
         "LAUNCH_NODE_IPADDR" => allocation.IsGang ? FirstAddress : "127.0.0.1",
         "CPUS_PER_TASK" => Text(allocation.CpusPerTask),
+        "CPUS_ON_NODE" when allocation.HasWholeNode => "$(nproc --all)",
         "CPUS_ON_NODE" => Text(allocation.Cpus),
         "JOB_CPUS_PER_NODE" => OnEachNode(allocation.Cpus),
         "MEM_PER_NODE" => allocation.Bytes is { } bytes ? Text(Math.Ceiling(bytes / (1 << 20))) : null,
+        "GPUS_ON_NODE" when allocation.HasWholeNode => ForeignVariables.CountDevices,
         "GPUS_ON_NODE" or "GPUS_PER_NODE" => Text(allocation.Gpus),
+        "TMPDIR" when !allocation.IsGang => "\"$(mktemp -d \"$PWD/.lepton-tmp.XXXXXX\")\"",
         "GPUS" => Plain("gpus"),
         "GPUS_PER_TASK" => SlurmValues.Gpus(options["gpus-per-task"]?.Text) is var (_, count) ? Text(count) : null,
         _ => ofArray.GetValueOrDefault(variable),
