@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs a Slurm cluster on this machine until it gets SIGTERM. It has two nodes, each with 8 CPUs and 2 GPU files.
-#   bash infra/lab/slurm.sh FOLDER PORT
+#   bash infra/lab/slurm.sh FOLDER PORT [--accounting]
 # It needs root, and listens on PORT and the two ports after it. When FOLDER/ready exists, use it with
 # SLURM_CONF=FOLDER/slurm.conf. Jobs in the partition "closed" stay pending.
+# --accounting adds slurmdbd on a fourth port, and MariaDB for it, so that sacct works.
 set -eu
 folder=$1 port=$2 host=$(hostname -s)
 export SLURM_CONF=$folder/slurm.conf PATH=$PATH:/usr/sbin
@@ -56,6 +57,33 @@ munged -F --force --socket="$folder/munge.sock" --key-file="$folder/munge.key" -
   --seed-file="$folder/munge.seed" &
 daemons+=($!)
 until [ -S munge.sock ]; do sleep 0.1; done
+if [ "${3:-}" = --accounting ]; then
+  cat >>slurm.conf <<CONF
+AccountingStorageType=accounting_storage/slurmdbd
+AccountingStorageHost=127.0.0.1
+AccountingStoragePort=$((port + 3))
+AccountingStoragePass=$folder/munge.sock
+AccountingStorageTRES=gres/gpu
+CONF
+  install -m 600 /dev/stdin slurmdbd.conf <<CONF
+AuthInfo=socket=$folder/munge.sock
+DbdHost=localhost
+DbdPort=$((port + 3))
+PidFile=$folder/slurmdbd.pid
+StorageType=accounting_storage/mysql
+StorageHost=localhost
+StorageUser=root
+CONF
+  export MYSQL_UNIX_PORT=$folder/mariadb.sock
+  database=(--no-defaults --user=root --datadir="$folder/mariadb" --innodb-log-file-size=8M)
+  mariadb-install-db "${database[@]}" --skip-test-db --skip-name-resolve
+  mariadbd "${database[@]}" --skip-networking --socket="$MYSQL_UNIX_PORT" &
+  daemons+=($!)
+  until [ -S mariadb.sock ]; do sleep 0.1; done
+  slurmdbd -D &
+  daemons+=($!)
+  until sacctmgr show clusters &>/dev/null; do sleep 0.2; done
+fi
 slurmctld -D &
 daemons+=($!)
 for node in n1 n2; do

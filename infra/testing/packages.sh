@@ -12,7 +12,7 @@ needed=(
   redis-server:redis-server pg_ctlcluster:postgresql pgbouncer:pgbouncer promtool:prometheus nginx:nginx-light
   ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
   containerd:containerd /usr/lib/cni/bridge:containernetworking-plugins dnsmasq:dnsmasq-base iptables:iptables
-  slurmctld:slurmctld slurmd:slurmd sbatch:slurm-client munged:munge
+  slurmctld:slurmctld slurmd:slurmd sbatch:slurm-client munged:munge slurmdbd:slurmdbd mariadbd:mariadb-server
   haproxy:haproxy openssl:openssl curl:curl jq:jq "gcc:gcc libc6-dev"
   "aarch64-linux-gnu-gcc:gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
 )

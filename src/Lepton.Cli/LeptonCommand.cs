@@ -81,7 +81,7 @@ internal static class LeptonCommand
                 GrainCommand.Create(runner), EventsCommand.Create(runner), SilosCommand.Create(runner),
                 DataCommand.Create(runner),
                 QueuesCommand.Create(runner), CostCommand.Create(runner), FeedbackCommand.Create(runner),
-                TuneCommand.Create(runner), SettingsCommand.Create(runner),
+                TuneCommand.Create(runner), ReplayCommand.Create(runner), SettingsCommand.Create(runner),
                 RegionCommand.Create(runner, become ?? Programs.Become), AuthorityCommand.Create(runner),
                 ClusterCommands.List(runner), ClusterCommands.Create(runner),
                 SimulateCommand.Create(runner), UpCommand.Create(runner, become ?? Programs.Become), DashboardCommand.Create(runner),

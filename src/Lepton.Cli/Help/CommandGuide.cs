@@ -166,6 +166,9 @@ internal static class CommandGuide
         [
             "feedback --since 30d",
             "tune us-east --since 7d",
+            "replay --example",
+            "replay east.txt west.txt --nodes east-nodes.txt west-nodes.txt",
+            "replay jobs.csv --nodes nodes.csv --add east=4x8",
             "drill",
             "simulate faults --seeds 1..200",
             "simulate plan inputs.json",

@@ -16,6 +16,9 @@ internal sealed record RecordedWork(
     /// <summary>The time that a message or a reply takes between the machines of two regions.</summary>
     public TimeSpan Latency { get; init; }
 
+    /// <summary>The least time between two updates of the queues' past usage.</summary>
+    public TimeSpan ChargeEvery { get; init; } = TimeSpan.FromSeconds(30);
+
     public Partition? Partition { get; init; }
 
     /// <summary>Null if inputs take no time.</summary>

@@ -14,13 +14,11 @@ internal sealed class Replay
     /// <summary>Tasks that still wait after the region has been empty for this long fit nowhere.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan s_chargeEvery = TimeSpan.FromSeconds(30);
-
     private readonly RecordedWork _work;
     private readonly ReplayedFleet _fleet;
     private readonly ReplayedNodes _nodes;
     private readonly ReplayedReports _reports;
-    private readonly ReplayedLedger? _ledger;
+    private readonly OrderedDictionary<RegionId, ReplayedLedger> _ledgers = [];
     private readonly OrderedDictionary<JobId, ReplayedJob> _jobs = [];
     private readonly Dictionary<JobId, ReplayedJob> _copies = [];
     private readonly PriorityQueue<ReplayedAttempt, (DateTimeOffset, long)> _ends = new();
@@ -46,7 +44,13 @@ internal sealed class Replay
         };
         (_nodes, _reports) = (new ReplayedNodes(work.Nodes, work.Data), new ReplayedReports(_fleet, seed));
         var hasQueues = work.Jobs.DistinctBy(job => job.Spec.Queue).Count() > 1;
-        _ledger = hasQueues && work.Peers.IsEmpty ? new ReplayedLedger(Now) : null;
+
+        // The half-life of a single region may still be changed by Apply.
+        if (hasQueues && (work.Peers.IsEmpty || _region.UsageHalfLife > TimeSpan.Zero))
+        {
+            foreach (var region in work.Peers.Prepend(_region)) _ledgers.Add(region.Region, new(Now));
+        }
+
         _lastRelease = work.Jobs.SelectMany(job => job.Spec.Groups).Max(group => group.Template.StartAfter) ?? Now;
         foreach (var joined in _nodes.Join(Now)) _fleet.Tell(joined.Node.Region, joined);
         if (work.Data is not { } data) return;
@@ -80,9 +84,11 @@ internal sealed class Replay
             while (NextJob is { } job && job.ArrivedAt <= Now) Submit(job);
             _reports.SendDue();
             while (NextEnd() <= Now) End(_ends.Dequeue());
-            if (Now - _ledger?.ChargedAt is { } uncharged && uncharged >= s_chargeEvery && uncharged >= _delay.Minimum)
+            foreach (var (region, ledger) in _ledgers)
             {
-                _fleet.Tell(_region.Region, _ledger!.Charge(_region.UsageHalfLife, Now));
+                var uncharged = Now - ledger.ChargedAt;
+                if (uncharged < _work.ChargeEvery || uncharged < _delay.Minimum) continue;
+                _fleet.Tell(region, ledger.Charge(_region.UsageHalfLife, Now));
             }
 
             _fleet.Run(Answer, cancel);
@@ -190,7 +196,7 @@ internal sealed class Replay
         var demand = (onlyFetches ? order.Run.Template : task.Template).Demand.Capacity;
         attempt.Grant = new Held(id, demand) { Devices = order.Devices, Team = job.Spec.Tenant };
         (attempt.Node, attempt.Gang, attempt.Price) = (node, order.Run.Gang, order.Rate);
-        _ledger?.Count(job.Spec.Queue, task, 1, Now);
+        _ledgers.GetValueOrDefault(attempt.Region)?.Count(job.Spec.Queue, task, 1, Now);
         _fleet.Tell(attempt.Region, _nodes.Grant(attempt, Now));
         if (onlyFetches)
         {
@@ -275,7 +281,7 @@ internal sealed class Replay
         var (task, job, owner) = (attempt.Task, JobOf(attempt.Id.Task.Job), attempt.Id.Task.Owner);
         if (attempt.Grant is not null)
         {
-            _ledger?.Count(job.Spec.Queue, task, -1, Now);
+            _ledgers.GetValueOrDefault(attempt.Region)?.Count(job.Spec.Queue, task, -1, Now);
             _fleet.Tell(attempt.Region, _nodes.Free(attempt, Now));
             _changedAt = Now;
         }

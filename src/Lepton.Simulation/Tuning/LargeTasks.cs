@@ -10,20 +10,26 @@ internal sealed class LargeTasks
     private readonly double _cpu;
     private readonly double _memory;
     private readonly double _devices;
-    private readonly double _median;
-    private readonly double _least;
+    private readonly double? _least;
 
     public LargeTasks(RecordedWork work)
     {
         _cpu = Math.Max(1, work.Nodes.Sum(node => node.Spec.Capacity.MilliCpu));
         _memory = Math.Max(1, work.Nodes.Sum(node => (double)node.Spec.Capacity.MemoryBytes));
         _devices = Math.Max(1, work.Nodes.Sum(node => node.Spec.Devices.Length));
-        var sizes = work.Jobs.SelectMany(job => job.Spec.Groups)
-            .SelectMany(group => Enumerable.Repeat(SizeOf(group.Template), group.Count)).Order().ToList();
-        (_median, _least) = (sizes[(sizes.Count - 1) / 2], sizes[sizes.Count * 19 / 20]);
+        _least = LeastOf(work.Jobs.SelectMany(job => job.Spec.Groups)
+            .SelectMany(group => Enumerable.Repeat(SizeOf(group.Template), group.Count)));
     }
 
-    public bool Has(TaskTemplate task) => SizeOf(task) is var size && size > _median && size >= _least;
+    /// <summary>The smallest of the large sizes; null if none is large.</summary>
+    public static double? LeastOf(IEnumerable<double> all)
+    {
+        var sizes = all.Order().ToList();
+        var index = sizes.FindIndex(sizes.Count * 19 / 20, size => size > sizes[(sizes.Count - 1) / 2]);
+        return index < 0 ? null : sizes[index];
+    }
+
+    public bool Has(TaskTemplate task) => SizeOf(task) >= _least;
 
     private double SizeOf(TaskTemplate task)
     {

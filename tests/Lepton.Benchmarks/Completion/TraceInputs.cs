@@ -41,7 +41,7 @@ internal sealed class TraceInputs(double gigabit)
             "bert" or "deepspeech2" => 250e9,
             _ => 25e9,
         });
-        const double PerByte = TraceReplay.EgressUsdMicrosPerGb / 1e9;
+        const double PerByte = FleetSetup.EgressUsdMicrosPerGb / 1e9;
         var template = job.Spec.Groups[0].Template with
         {
             Inputs = [PinnedInput.Of("set", new(uri, bytes, "1"), home)],

@@ -8,13 +8,10 @@ namespace Lepton.Benchmarks.Completion;
 /// <param name="Policy">One of <see cref="Policies"/>.</param>
 internal sealed record TraceReplay(string Policy)
 {
-    public const long EgressUsdMicrosPerGb = 20_000;
-
     public static readonly string[] Policies = ["fifo", "shortest", "elastic"];
 
     private const long GiB = 1L << 30;
 
-    /// <summary>Real regions exchange summaries each second, which would take most of the replay's time.</summary>
     private static readonly TimeSpan s_summaryEvery = TimeSpan.FromSeconds(15);
 
     private static readonly RebalancingSettings s_looseLimits = new()
@@ -67,14 +64,14 @@ internal sealed record TraceReplay(string Policy)
         var jobs = trace.Jobs.Select((job, i) => JobOf(job) with { Owner = fleet[OwnerOf(i, fleet.Length)] });
         Inputs?.NextDay();
         jobs = jobs.Select((job, i) => Inputs?.AddTo(job, i, fleet) ?? job);
-        var work = new RecordedWork(SettingsOf(fleet[0], fleet), [.. trace.Cluster.SelectMany(NodesOf)], [.. jobs])
+        var setup = new FleetSetup(fleet, s_summaryEvery) { MegabitPerSecond = 1000 * (Inputs?.Gigabit ?? 1) };
+        var work = setup.Work(Configure, trace.Cluster.SelectMany(NodesOf), jobs) with
         {
-            Peers = [.. fleet.Skip(1).Select(region => SettingsOf(region, fleet))],
             HasCoordinator = HasCoordinator,
             Data = Inputs?.Data,
         };
-        var longest = HasRegionPerModel ? s_summaryEvery : TimeSpan.FromMinutes(10);
-        TimerDelay delay = HasExactTimers ? new(default, 0, longest) : new(TimeSpan.FromSeconds(10), 0.5, longest);
+        var delay = setup.Delay(0.5, HasRegionPerModel ? s_summaryEvery : TimeSpan.FromMinutes(10));
+        if (HasExactTimers) delay = delay with { Minimum = default, Fraction = 0 };
         var replay = new Replay(work, delay, Seed);
         replay.RunUntil(DateTimeOffset.MaxValue, cancel);
         if (trace.Jobs.Where((_, i) => !replay.Jobs[i].IsOver).FirstOrDefault() is { } stuck)
@@ -96,35 +93,23 @@ internal sealed record TraceReplay(string Policy)
 
     private RegionId RegionOf(NodeGroup group) => new(HasRegionPerModel ? group.Name : "trace");
 
-    private RegionSettings SettingsOf(RegionId region, ImmutableArray<RegionId> fleet)
+    private RegionSettings Configure(RegionSettings region)
     {
         var order = Policy == "fifo" ? QueueOrder.Fifo : QueueOrder.ShortestFirst;
         var mode = HasCoordinator || IsAutomatic ? RebalancingMode.Automatic : RebalancingMode.Off;
-        var megabit = 1000 * (Inputs?.Gigabit ?? 1);
-        return new RegionSettings
+        return region with
         {
-            Region = region,
-            Fleet = fleet,
             HasNoClaims = HasNoClaims,
             FetchesAfterPlacement = FetchesAfterPlacement,
-            Stores = Inputs is null ? default : [new("s3://copies/", region, [], false) { IsCache = true }],
+            Stores = Inputs is null ? default : [new("s3://copies/", region.Region, [], false) { IsCache = true }],
             Queues = [new QueueSettings { Name = QueueSettings.DefaultName, Order = order }],
             Rebalancing = (HasLooseLimits ? s_looseLimits : new()) with { Mode = mode, Within = RebalancingMode.Off },
-            RegionBeatEvery = s_summaryEvery,
-            Links = new([.. fleet.Remove(region).Select(LinkTo)]),
         };
-
-        Link LinkTo(RegionId to) => new(region, to, 80, megabit, EgressUsdMicrosPerGb);
     }
 
-    private IEnumerable<(NodeId, NodeSpec)> NodesOf(NodeGroup group) => Enumerable.Range(0, group.Nodes).Select(node =>
-    {
-        var name = $"{group.Name}-{node:D2}";
-        var gpus = Enumerable.Range(0, group.GpusPerNode)
-            .Select(i => new Device($"GPU-{name}-{i}", DeviceKind.Gpu, group.Model, 16 * GiB, false) { Index = i });
-        var labels = ImmutableSortedDictionary<string, string>.Empty;
-        return (new NodeId(RegionOf(group), name), new NodeSpec(new(64_000, 512 * GiB), [.. gpus], labels, ""));
-    });
+    private IEnumerable<(NodeId, NodeSpec)> NodesOf(NodeGroup group) => Enumerable.Range(0, group.Nodes)
+        .Select(node => new NodeId(RegionOf(group), $"{group.Name}-{node:D2}"))
+        .Select(id => FleetSetup.Node(id, new(64_000, 512 * GiB), group.GpusPerNode, group.Model, 16 * GiB));
 
     private RecordedJob JobOf(TraceJob job)
     {

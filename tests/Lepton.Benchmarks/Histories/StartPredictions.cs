@@ -30,7 +30,7 @@ internal static class StartPredictions
     private static readonly TimeSpan s_explainAfter = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs the replay, and returns the answers for the jobs that waited longer than the tolerance.</summary>
-    public static (List<StartPrediction> Explain, List<StartPrediction> DryRun) Of(HistoryReplay run)
+    public static (List<StartPrediction> Explain, List<StartPrediction> DryRun) Of(WholeReplay run)
     {
         var (replay, jobs) = (run.Replay, run.Jobs);
         var (explained, foreseen) = (new StartEstimate?[jobs.Length], new StartEstimate?[jobs.Length]);

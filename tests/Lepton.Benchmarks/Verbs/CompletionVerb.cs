@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Lepton.Benchmarks.Completion;
+using Lepton.Simulation.Replaying;
 
 namespace Lepton.Benchmarks.Verbs;
 
@@ -203,7 +204,7 @@ internal static class CompletionVerb
         {
             var crossings = scores.Average(score => score.CrossingsPerJob);
             Print("crossings_per_job", crossings, "crossings");
-            var usd = replay.CheckpointBytes / 1e15 * TraceReplay.EgressUsdMicrosPerGb;
+            var usd = replay.CheckpointBytes / 1e15 * FleetSetup.EgressUsdMicrosPerGb;
             Print("egress_per_job", crossings * usd, "USD");
             Print("messages_per_job", messages / traces.Sum(trace => trace.Jobs.Length), "messages");
         }

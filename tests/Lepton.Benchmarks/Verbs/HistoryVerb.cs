@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Lepton.Benchmarks.Histories;
+using Lepton.Simulation.Histories;
 
 namespace Lepton.Benchmarks.Verbs;
 
-/// <summary><c>history</c>: the planner's CPU time and predicted starts on histories of real clusters.</summary>
+/// <summary><c>history</c>: the cost of replays, and predicted starts, on histories of real clusters.</summary>
 internal static class HistoryVerb
 {
     private const int Copies = 10;
@@ -14,9 +15,9 @@ internal static class HistoryVerb
     private static readonly Option<string[]> s_parts = new Option<string[]>("--parts")
     {
         AllowMultipleArgumentsPerToken = true,
-        DefaultValueFactory = _ => ["growth", "starts"],
+        DefaultValueFactory = _ => ["replay", "memory", "growth", "starts"],
         Description = "What to measure",
-    }.AcceptOnlyFromAmong("growth", "starts", "fleet");
+    }.AcceptOnlyFromAmong("replay", "memory", "growth", "starts", "fleet");
 
     private static readonly Option<int?> s_days =
         new Option<int?>("--days") { Description = "Replays only the first days of each window" }.AtLeast(1);
@@ -30,19 +31,24 @@ internal static class HistoryVerb
         command.SetAction(parse =>
         {
             var parts = parse.GetValue(s_parts)!;
+            if (parts.Contains("replay")) ReplayCost.MeasureTime(Three);
+            if (parts.Contains("memory")) ReplayCost.MeasureMemory(Three(), Days(28));
             if (parts.Contains("growth")) MeasureGrowth(Window("itp", ["c03"], 28, 14));
             if (parts.Contains("starts")) MeasureStarts(Window("thetagpu", ["thetagpu"], 0, 212));
-            if (parts.Contains("fleet")) MeasureFleet(Window("itp", ["c02", "c03", "c06"], 14, 28).WithNodes(0.8));
+            if (parts.Contains("fleet")) MeasureFleet(Three().WithNodes(0.8));
 
-            History Window(string name, string[] clusters, int firstDay, int days) => History
-                .Read(parse.GetValue(s_folder)!, name)
-                .Window(clusters, firstDay, Math.Min(days, parse.GetValue(s_days) ?? days));
+            JobHistory Three() => Window("itp", ["c02", "c03", "c06"], 14, 28);
+
+            JobHistory Window(string name, string[] clusters, int firstDay, int days) =>
+                PublicHistories.Read(parse.GetValue(s_folder)!, name, clusters, firstDay, Days(days));
+
+            int Days(int days) => Math.Min(days, parse.GetValue(s_days) ?? days);
         });
         return command;
     }
 
     /// <summary>The small cluster is measured last, when the runtime has optimised the code.</summary>
-    private static void MeasureGrowth(History history)
+    private static void MeasureGrowth(JobHistory history)
     {
         Measure(history);
         var large = Measure(history.Times(Copies));
@@ -52,19 +58,19 @@ internal static class HistoryVerb
         Figure.Print("history", "cpu_growth", large.Cpu / small.Cpu, "ratio", ("copies", Copies));
     }
 
-    private static void MeasureFleet(History history) => Print("fleet_cpu", Measure(history));
+    private static void MeasureFleet(JobHistory history) => Print("fleet_cpu", Measure(history));
 
-    private static void MeasureStarts(History history)
+    private static void MeasureStarts(JobHistory history)
     {
-        var (explain, dryRun) = StartPredictions.Of(new HistoryReplay(history));
+        var (explain, dryRun) = StartPredictions.Of(new WholeReplay(history));
         if (explain.Count == 0) throw new UsageException("No job waited in these days; give more --days.");
         Print("start_coverage", explain);
         Print("dry_run_coverage", dryRun);
     }
 
-    private static Measured Measure(History history)
+    private static Measured Measure(JobHistory history)
     {
-        var run = new HistoryReplay(history);
+        var run = new WholeReplay(history);
         return new(history, run, run.Finish() * 1000 / history.Jobs.Length);
     }
 
@@ -72,7 +78,7 @@ internal static class HistoryVerb
     {
         var (history, run, cpu) = measured;
         Figure.Print(
-            "history", metric, cpu, "ms/job", ("gpus", history.Clusters.Sum(one => one.Nodes * one.GpusPerNode)),
+            "history", metric, cpu, "ms/job", ("gpus", history.Clusters.Sum(one => one.Gpus)),
             ("jobs", history.Jobs.Length), ("started", run.Waits.Count()), ("passes", run.Passes),
             ("mean_wait_seconds", Math.Round(run.Waits.DefaultIfEmpty().Average(), 3)));
     }
@@ -90,5 +96,5 @@ internal static class HistoryVerb
     }
 
     /// <param name="Cpu">Milliseconds for each job.</param>
-    private sealed record Measured(History History, HistoryReplay Run, double Cpu);
+    private sealed record Measured(JobHistory History, WholeReplay Run, double Cpu);
 }

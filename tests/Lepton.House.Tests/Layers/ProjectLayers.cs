@@ -47,7 +47,8 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
         ["Lepton.Cli"] = new(
             [
                 "Comparing", "Output", Others, "Tuning", "Settings", "Maps", "Completion", "Downloads", "Waiting",
-                "Running", "Sessions", "Fleets", "Drills", "Help", "Doctor", "Serving", "Sending", "Commands",
+                "Running", "Sessions", "Fleets", "Drills", "Help", "Doctor", "Serving", "Sending", "Replaying",
+                "Commands",
             ],
             [
                 "*.cs -> Commands", "*.cs -> Doctor", "*.cs -> Help", "*.cs -> Running", "*.cs -> Sending",

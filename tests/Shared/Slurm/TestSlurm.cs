@@ -12,6 +12,12 @@ internal sealed class TestSlurm : IAsyncDisposable
             ? null
             : "The Slurm lab needs root and Slurm. Install it: apt-get install slurmctld slurmd";
 
+    /// <summary>The same for a cluster with accounting.</summary>
+    public static string? MissingAccounting => Missing
+        ?? (ServerProcess.Find("slurmdbd") is not null && ServerProcess.Find("mariadbd") is not null
+            ? null
+            : "Slurm's accounting needs a database. Install it: apt-get install slurmdbd mariadb-server");
+
     public string Home => Path.Combine(_folder, "home");
 
     /// <summary>Put in front of a command, this runs it as the user, in the home folder.</summary>
@@ -23,12 +29,13 @@ internal sealed class TestSlurm : IAsyncDisposable
 
     private string Configuration => $"SLURM_CONF={_folder}/slurm.conf";
 
-    public static async Task<TestSlurm> Start()
+    public static async Task<TestSlurm> Start(bool hasAccounting = false)
     {
         var slurm = new TestSlurm();
         var (folder, script) = (slurm._folder, RepositoryRoot.PathOf("infra/lab/slurm.sh"));
         await slurm.RunAsRoot("install", "-d", "-o", "nobody", slurm.Home, $"{slurm.Home}/bin");
-        string[] command = ["bash", script, folder, $"{ReservedPorts.Block(3)}"];
+        string[] options = hasAccounting ? ["--accounting"] : [];
+        string[] command = ["bash", script, folder, $"{ReservedPorts.Block(4)}", .. options];
         slurm._daemons = await ServerProcess.Start(
             folder, () => Task.FromResult(File.Exists($"{folder}/ready")), command);
         return slurm;
