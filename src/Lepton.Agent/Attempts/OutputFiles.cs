@@ -66,7 +66,11 @@ internal sealed record OutputFiles(
             if (why is null) lacking.Add(patterns[i].Text);
             if (why is null && mayLack) continue;
             if (why is null && there is null)
-                why = there = $"out/ holds: {Listing([.. names.Concat(unnamed).Order(StringComparer.Ordinal)])}";
+            {
+                var listing = Listing([.. names.Concat(unnamed).Order(StringComparer.Ordinal)]);
+                why = there = $"LEPTON_OUTPUT_DIR holds {listing}";
+            }
+
             missing.Add($"declared output '{patterns[i].Text}' was not written{(why is null ? "" : $"; {why}")}");
         }
 

@@ -95,7 +95,7 @@ internal static class OtherRegion
             verdict = new(
                 PendingReason.Unsatisfiable,
                 $"asked {role.Count} members of {Wording.Asked(shape.Demand)} at the same time; "
-                + $"{Wording.Count(peer.Summary!.Nodes, "node")} of {peer.Region} hold at most {most}",
+                + $"{Wording.NodesHold(peer.Summary!.Nodes, peer.Region)} at most {most}",
                 "ask for fewer members, or less for each");
         }
 

@@ -13,6 +13,9 @@ internal static class Wording
 
     public static string Count(int count, string noun) => Counted.Of(count, noun);
 
+    public static string NodesHold(int nodes, RegionId region) =>
+        $"{Count(nodes, "node")} of {region} {(nodes == 1 ? "holds" : "hold")}";
+
     public static string Asked(Demand demand) => demand.ToString();
 
     /// <summary>The same before the nodes that these rules ask for: what the nodes must enforce is said of them, not of each device too.</summary>

@@ -165,7 +165,7 @@ public sealed class AttemptRunTests : IAsyncDisposable
         var end = await _bench.Run(_bench.Assignment(["sh", "-c", "echo x >$LEPTON_OUTPUT_DIR/other"], t => t with { Outputs = ["model.zip"] }));
 
         Assert.Equal(AttemptEndCause.Internal, end.Cause);
-        Assert.Equal("declared output 'model.zip' was not written; out/ holds: other", end.Message);
+        Assert.Equal("declared output 'model.zip' was not written; LEPTON_OUTPUT_DIR holds other", end.Message);
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class OutputFilesTests : IDisposable
 
         Assert.Equal(["b.txt"], found.Names);
         Assert.Equal(
-            $"declared output '{pattern}' was not written; out/ holds: b.txt, logs/a.txt, logs/deep/c.txt, model.zip",
+            $"declared output '{pattern}' was not written; LEPTON_OUTPUT_DIR holds b.txt, logs/a.txt, logs/deep/c.txt, model.zip",
             Assert.Single(found.Missing));
         Assert.Equal(["logs/a.txt", "logs/deep/c.txt", "model.zip"], found.Unnamed);
     }

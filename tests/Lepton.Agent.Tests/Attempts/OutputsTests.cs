@@ -22,7 +22,7 @@ public sealed class OutputsTests : IAsyncDisposable
         "",
         "model.bin,plots/*.png",
         AttemptEndCause.Internal,
-        "declared output 'plots/*.png' was not written; out/ holds: model.bin")]
+        "declared output 'plots/*.png' was not written; LEPTON_OUTPUT_DIR holds model.bin")]
     [InlineData("exit 3", "model.bin", AttemptEndCause.ExitNonZero, "exit code 3")]
     [InlineData("mkfifo control", "*", AttemptEndCause.Completed, "'control' is a named pipe, and is not kept")]
     [InlineData(
@@ -95,7 +95,7 @@ public sealed class OutputsTests : IAsyncDisposable
         var end = await Run("cd ../work; " + script, outputs);
 
         Assert.Equal((AttemptEndCause.Internal, 0), (end.Cause, end.Artifacts.Length));
-        Assert.Equal($"declared output '{outputs}' was not written; out/ holds: nothing", end.Message);
+        Assert.Equal($"declared output '{outputs}' was not written; LEPTON_OUTPUT_DIR holds nothing", end.Message);
     }
 
     [Theory]

@@ -21,7 +21,7 @@ public sealed partial class GuideTests(GuideFleet fleet) : IClassFixture<GuideFl
         ["job-events"] = $"It is C#, which {nameof(The_events_are_those_that_their_page_shows)} runs.",
         ["map-python"] = "It needs the Python SDK, whose test_maps.py runs it.",
         ["map-tables"] = "It needs the Python SDK and pandas, so test_tables.py runs it.",
-        ["spot"] = "It needs pools, and has a test of its own.",
+        ["spot"] = "It needs pools that rent from a cloud provider.",
     };
 
     private static IEnumerable<string> Guides =>

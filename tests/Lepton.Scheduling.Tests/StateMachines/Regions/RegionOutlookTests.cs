@@ -81,7 +81,7 @@ public sealed class RegionOutlookTests
 
         var byNodes = Ask(RegionHarness.Confirmed(small with { Queues = [] }).WithNodes(Some.N1), gang, 4);
         Assert.Equal((false, PendingReason.Unsatisfiable), (byNodes.CanEver, byNodes.Reason));
-        Assert.Contains("asked 4 members of 2 cpus, 100 MiB at the same time; 1 node of us-east hold 2 when nothing else runs", byNodes.Evidence, StringComparison.Ordinal);
+        Assert.Contains("asked 4 members of 2 cpus, 100 MiB at the same time; 1 node of us-east holds 2 when nothing else runs", byNodes.Evidence, StringComparison.Ordinal);
         Assert.True(Ask(RegionHarness.Confirmed(small with { Queues = [] }).WithNodes(Some.N1, Some.N2), gang, 4).CanEver);
     }
 

@@ -161,7 +161,7 @@ public sealed class NeverTests
         var said = pair.East.Explain(pair.Submit(Gang(2) with { Regions = [Some.West] }));
 
         Assert.Equal(PendingReason.Unsatisfiable, said.Reason);
-        Assert.Contains("1 node of eu-west hold at most 1", said.Evidence, StringComparison.Ordinal);
+        Assert.Contains("1 node of eu-west holds at most 1", said.Evidence, StringComparison.Ordinal);
     }
 
     [Fact]

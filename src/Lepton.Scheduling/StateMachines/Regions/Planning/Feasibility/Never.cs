@@ -173,7 +173,7 @@ internal sealed class Never(IPlanningView state)
         var so = apart.Length > 0 ? " so" : "";
         var reservation = hasPools
             ? $"the nodes of {_self} hold {most}{so} when its pools have their most machines"
-            : $"{Wording.Count(_ledger.Nodes.Count, "node")} of {_self} hold {most}{so} when nothing else runs";
+            : $"{Wording.NodesHold(_ledger.Nodes.Count, _self)} {most}{so} when nothing else runs";
         List<string> next = [most > 0 ? $"ask for {most} members" : "ask for less"];
         if (apart.Length > 0) next.Add("let more of them be together");
         if (hasPools) next.Add("raise the max of a pool");
