@@ -46,7 +46,7 @@ internal static class Amounts
         {
             if (device.MigMode) continue;       // its instances are what is placed on
             Add(totals, kinds.NumberOf(device.Kind.ToString()), DeviceAsk.Whole);
-            Add(totals, kinds.NumberOf(device.Model), DeviceAsk.Whole);
+            if (kinds.NumberOf(device.Model) is var model && kinds.IsModel(model)) Add(totals, model, DeviceAsk.Whole);
             kinds.Learn(device.Model, device.Kind);
             if (ModelName.Earlier(device.Model) is not { } earlier) continue;
             Add(totals, kinds.NumberOf(earlier), DeviceAsk.Whole);
