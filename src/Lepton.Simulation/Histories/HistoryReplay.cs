@@ -155,7 +155,7 @@ internal sealed class HistoryReplay
         return (id, HasWalls ? spec with { Labels = Labels(node.Partitions) } : spec);
     });
 
-    /// <summary>A region would take a model that is called "GPU" for the kind of device.</summary>
+    /// <summary>The prefix keeps a recorded model apart from the kinds of resources, such as "gpu".</summary>
     private static string ModelOf(string recorded) => $"model-{recorded}";
 
     private static ImmutableSortedDictionary<string, string> Labels(IEnumerable<string> partitions) =>

@@ -32,7 +32,7 @@ public sealed class ElasticGangsTests
         region.Ask(Ready(5, 8));
 
         Assert.Empty(region.Dispatches());
-        Assert.Matches("asked 5 members .* hold 4 when", region.Explain(new TaskId(Gang, 0)).Evidence);
+        Assert.Matches("asked 5 members .* holds 4 when", region.Explain(new TaskId(Gang, 0)).Evidence);
     }
 
     [Fact]
