@@ -30,6 +30,11 @@ public sealed class CopyPromiseTests
     }
 
     [Fact]
+    public void A_job_soon_names_the_budget_although_a_region_that_cannot_run_it_could_pay_for_a_copy() =>
+        Assert.Equal(
+            PendingReason.BudgetExhausted, Fleet(usd: 1).Submit(5, 0, Reading(), 10).Until(100).Explain(0).Reason);
+
+    [Fact]
     public void A_fleet_budget_moves_to_the_region_whose_share_is_too_small_for_a_copy()
     {
         var fleet = new Regions((1, "L4"), (1, "H100"), (1, "L4"))

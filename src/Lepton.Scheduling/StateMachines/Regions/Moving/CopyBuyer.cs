@@ -107,9 +107,10 @@ internal sealed class CopyBuyer(IMovingView state)
         if (!isBlocked) Copies.Unblocked.Add(job.Job);
 
         // A summary may miss a way to run the job, so a region that seems unable is not closed for ever.
+        var hasWay = !isBlocked || able.Exists(peer => Copies.Budget.Excess(shape, peer.Region) is null);
         foreach (var region in closed.Except(able.Select(peer => peer.Region)))
         {
-            var patience = able.Count == 0 ? state.Peers.SilentAfter.TotalSeconds : PriceOf(shape, region);
+            var patience = hasWay ? PriceOf(shape, region) : state.Peers.SilentAfter.TotalSeconds;
             var isKnown = PeerOf(region) is { } peer && state.Peers.IsReachable(peer, now.At);
             if (isKnown && (now.At - job.ServedAt).TotalSeconds > patience) Open(job, shape, region);
         }
