@@ -72,6 +72,6 @@ internal sealed class PeerPools(RegionId region, ImmutableArray<RentableType> to
                 one.Type.Most > 0 && NodeFit.CouldEverFit(shape.Plain, one.Node) && HasDomains(one.Node, shape))
             : [];
 
-    private static bool HasDomains(NodeEntry machine, TaskShape shape) =>
+    public static bool HasDomains(NodeEntry machine, TaskShape shape) =>
         shape.Neighbours?.Musts.All(term => term.IsTheirs || Domains.NameOf(machine, term.By) != "") != false;
 }

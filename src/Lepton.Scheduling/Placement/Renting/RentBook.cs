@@ -77,9 +77,10 @@ internal sealed class RentBook
         return _fitting[shape.Plain] = [.. All.Where(one => NodeFit.CouldEverFit(shape.Plain, one.Node))];
     }
 
-    /// <summary>How many such tasks all pools together could hold.</summary>
-    public long MostOf(TaskShape shape) => Fitting(shape).GroupBy(one => one.Pool.Name)
-        .Sum(pool => pool.Max(one => one.Pool.Max * NodeFit.MostOn(shape, one.Node)));
+    /// <summary>Whether machines are on their way for such tasks, or some pool's budget pays for one.</summary>
+    public bool CanPayFor(TaskShape shape, int members) => Awaited.ContainsKey((shape.Plain, members))
+        || Fitting(shape).Any(one => one.Pool.Max > 0 && PeerPools.HasDomains(one.Node, shape)
+            && LimitsOf(one).IsWithinBudget(one.UsdMicrosPerHour));
 
     /// <summary>Whether machines are on their way for such tasks, or could be launched now.</summary>
     public bool Serves(TaskShape shape, int members) => Awaited.ContainsKey((shape.Plain, members))

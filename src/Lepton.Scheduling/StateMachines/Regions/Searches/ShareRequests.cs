@@ -128,7 +128,7 @@ internal sealed class ShareRequests(ISearchesView state, RegionSearches searches
         if (!shape.Allows(state.Self) || state.Admission.IsClosedTo(shape)) return [];
         if (ShareReach.Against(state, shape, asker.Queue, asker.Members) is not null) return [];
         if (NearWording.WithoutTarget(shape, state.Self, census => census.Here) is not null) return [];
-        var canRent = state.Ledger.Rentable.MostOf(shape) > 0 && !wait.IsSurplus;
+        var canRent = state.Ledger.Rentable.CanPayFor(shape, asker.Members) && !wait.IsSurplus;
         if (!state.Models.CouldRunOnReady(shape, asker.Members)) return canRent ? ToRent(shape, asker, uses) : [];
         var offers = ImmutableArray.CreateBuilder<ShareOffer>();
         if (state.HasElastic()) searches.Victims.BeginPass(now);      // A search uses up the surplus that it takes.
