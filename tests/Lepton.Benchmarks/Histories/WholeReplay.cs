@@ -7,7 +7,7 @@ namespace Lepton.Benchmarks.Histories;
 /// <summary>Replays a history in one piece, as one fleet, and counts its passes.</summary>
 internal sealed class WholeReplay
 {
-    /// <summary>The replay goes on for so long after the last submit.</summary>
+    /// <summary>The replay continues for so long after the last submit.</summary>
     private static readonly TimeSpan s_tail = TimeSpan.FromDays(5);
 
     public WholeReplay(JobHistory history)

@@ -89,6 +89,20 @@ public sealed class ReplayCommandTests : IDisposable
         Assert.Contains("lab has 8 GPUs throughout, although its events name 16.", report.Assumptions);
     }
 
+    [Theory]
+    [InlineData("lab|lab-00000|1800|3600|DRAIN", false)]
+    [InlineData("lab|lab-00000|30000|40000|DRAIN", true)]
+    [InlineData("lab|other|1800|3600|DRAIN", true)]
+    public async Task Events_that_change_nothing_get_a_warning(string line, bool warns)
+    {
+        var files = Files(["lab,,u,x,0,0,3600,8", "lab,,u,x,20000,0,9,1"], "lab,,1,8,A100");
+        var events = _desk.Write("events", "Cluster|NodeName|TimeStart|TimeEnd|State", line);
+
+        var run = await _desk.Run([.. files, "--events", events]);
+
+        Assert.Equal((0, warns), (run.Exit, run.Err.Contains("--events has no downtime", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Only_the_period_of_all_exports_counts_and_earlier_jobs_still_hold_their_GPUs()
     {

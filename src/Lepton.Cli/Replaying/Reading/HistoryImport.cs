@@ -58,6 +58,12 @@ internal sealed partial class HistoryImport(Printer print, TimeZoneInfo zone, bo
 
         ImmutableArray<PastCluster> all =
             [.. clusters.Select(cluster => cluster with { Downtimes = events.DowntimesOf(cluster, from, until) })];
+        if (sources.Events.Length > 0 && all.All(cluster => cluster.Downtimes.IsEmpty))
+        {
+            print.Warn("--events has no downtime of these nodes within the period of the jobs. If it should, check "
+                + "its names and its time zone.");
+        }
+
         return new(new(all, jobs, period) { KeepsModels = keepsModels }, exports.LeftOut, assumptions);
     }
 

@@ -37,7 +37,7 @@ internal sealed partial class SkyPilotSetup(Source task, SkyPilotMounts mounts, 
         List<string> prelude = names.Count > 0 ? [$"# It runs again when these change:{string.Concat(names)}"] : [];
         prelude.AddRange([$"cp -a . {Folder}", $"cd {Folder}", "rm -rf .lepton-*", .. mounts.Prelude(isSetup: true)]);
 
-        // SkyPilot goes on after a failed command. A setup that lacks its bucket must not.
+        // SkyPilot continues after a failed command. A setup that lacks its bucket must not.
         if (!mounts.SetupLacksBucket) prelude.Add("set +e");
         draft.Set("setup.script", string.Join('\n', [.. prelude, rewritten]), setup);
         if (draft.Has("files")) draft.Set("setup.key", Draft.Texts("."));

@@ -5,7 +5,7 @@ namespace Lepton.Specs;
 /// <summary>Makes a batch script the program of a spec. Its commands stay, so a shell expands them only once.</summary>
 internal sealed class SbatchProgram(SbatchOptions options, SlurmAllocation allocation, Draft draft, Ledger ledger)
 {
-    /// <summary>A script goes on after a failed command, and would succeed without the jobs that it submits.</summary>
+    /// <summary>A script continues after a failed command, and would succeed without the jobs it submits.</summary>
     private const string NoSbatch = """sbatch() { echo "sbatch: Lepton has no such command." >&2; kill -KILL $$; }""";
 
     public void Convert(
