@@ -53,24 +53,22 @@ internal sealed class SpotReplay(SpotCase job, SpotRule rule, TimeSpan idleFor, 
         return (pool.Usd, now > job.Deadline);
     }
 
-    /// <summary>A doubt about the estimate acts as if it were that much later.</summary>
-    private DateTimeOffset At(int step, TimeSpan left) => SpotCase.At(step) + WorkOf(left).Doubt;
-
+    /// <summary>The program reports no progress, so time is kept back for a wrong estimate.</summary>
     private SpotWork WorkOf(TimeSpan left)
     {
         var (estimate, window) = (SpotCase.Time(job.Work), SpotCase.Time(job.Deadline));
-        return SpotWork.Of(estimate, estimate - left, rule.HasReports ? left : null, window) ?? new(SpotCase.Time(1));
+        return SpotWork.Of(estimate, estimate - left, reported: null, window) ?? new(SpotCase.Time(1));
     }
 
     private ReplayedMachine? Rent(ReplayedPool pool, SpotChoice? move, int now, TimeSpan left) => pool.For(
-        move ?? rule.ChoiceAt(At(now, left), left),
+        move ?? rule.ChoiceAt(SpotCase.At(now), WorkOf(left)),
         now,
         () => rule.ZoneFor(pool, WorkOf(left), SpotCase.At(now), isMove: move is not null));
 
     private void MayLeaveOnDemand(ReplayedPool pool, int now)
     {
         if (Saved == 0) return;
-        var (left, at) = (Left(Saved), At(now, Left(Saved)));
+        var (left, at) = (Left(Saved), SpotCase.At(now));
         if (rule.Pauses(at, Left(_ran)) || (pool.Spot?.JoinsAt <= now && rule.GoesBack(at, left))) Stop(_ran);
         else if (rule.WantsSpot(at, left)) Rent(pool, SpotChoice.Only, now, left);
     }

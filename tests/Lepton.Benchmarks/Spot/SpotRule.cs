@@ -8,9 +8,6 @@ internal class SpotRule(SpotDeadline policy)
 {
     protected SpotDeadline Policy => policy;
 
-    /// <summary>False: the program reports no progress, so time is kept back for a wrong estimate.</summary>
-    public bool HasReports { get; init; } = true;
-
     /// <summary>The zone to ask for spot next; null: none.</summary>
     public virtual int? ZoneFor(ReplayedPool pool, SpotWork work, DateTimeOffset now, bool isMove)
     {
@@ -20,7 +17,8 @@ internal class SpotRule(SpotDeadline policy)
         return next is { IsSpot: true } ? offers.IndexOf(next) : null;
     }
 
-    public virtual SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) => policy.ChoiceAt(now, left);
+    public virtual SpotChoice ChoiceAt(DateTimeOffset now, SpotWork work) =>
+        (policy with { Doubt = work.Doubt }).ChoiceAt(now, work.Left);
 
     public virtual bool GoesBack(DateTimeOffset now, TimeSpan left) => policy.GoesBack(now, left);
 
@@ -33,8 +31,8 @@ internal class SpotRule(SpotDeadline policy)
 /// <summary>Waits for spot until the slack is used up, and then stays on demand.</summary>
 internal class Greedy(SpotDeadline policy) : SpotRule(policy)
 {
-    public override SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) =>
-        now < Policy.LastSpotStart(left) ? SpotChoice.Await : SpotChoice.Never;
+    public override SpotChoice ChoiceAt(DateTimeOffset now, SpotWork work) =>
+        now < Policy.LastSpotStart(work.Left) ? SpotChoice.Await : SpotChoice.Never;
 
     public override int? ZoneFor(ReplayedPool pool, SpotWork work, DateTimeOffset now, bool isMove) =>
         pool.LikeliestZone(now);
@@ -50,8 +48,8 @@ internal class Greedy(SpotDeadline policy) : SpotRule(policy)
 /// </summary>
 internal sealed class UniformProgress(SpotDeadline policy, SpotCase job) : Greedy(policy)
 {
-    public override SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) =>
-        base.ChoiceAt(now, left) is var choice && choice == SpotChoice.Await && IsBehind(now, left)
+    public override SpotChoice ChoiceAt(DateTimeOffset now, SpotWork work) =>
+        base.ChoiceAt(now, work) is var choice && choice == SpotChoice.Await && IsBehind(now, work.Left)
             ? SpotChoice.Allow
             : choice;
 

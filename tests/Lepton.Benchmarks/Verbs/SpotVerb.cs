@@ -26,7 +26,6 @@ internal static class SpotVerb
     private static readonly (string Name, Func<SpotDeadline, SpotCase, SpotRule> Of)[] s_rules =
     [
         ("lepton", (policy, _) => new SpotRule(policy)),
-        ("lepton-without-progress-reports", (policy, _) => new SpotRule(policy) { HasReports = false }),
         ("uniform-progress", (policy, job) => new UniformProgress(policy, job)),
         ("greedy", (policy, _) => new Greedy(policy)),
     ];

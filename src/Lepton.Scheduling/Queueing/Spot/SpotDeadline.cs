@@ -23,6 +23,9 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
     /// <summary>The slack that is not spent on waiting, as a part of the work that is left.</summary>
     public double Reserve { get; init; } = 0.15;
 
+    /// <summary>The least reserve, in case the estimate is too low. Work on spot may use it, but no wait.</summary>
+    public TimeSpan Doubt { get; init; }
+
     /// <summary>A move back to spot pays only while more work is left than this many restarts take.</summary>
     public double WorthRestarts { get; init; } = 2;
 
@@ -47,7 +50,8 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
     public DateTimeOffset LastSpotStart(TimeSpan left) => FinishBy - left - AtRisk(left) - (2 * Restart);
 
     /// <summary>Until when the task waits for spot.</summary>
-    public DateTimeOffset WaitsUntil(TimeSpan left) => LastSpotStart(left) - (Reserve * left);
+    public DateTimeOffset WaitsUntil(TimeSpan left) =>
+        LastSpotStart(left) - (Reserve * left > Doubt ? Reserve * left : Doubt);
 
     /// <summary>The nodes that a task takes which waits now.</summary>
     public SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) =>

@@ -36,7 +36,7 @@ internal sealed class SpotPolicy
     {
         (_work, _now, _costs) = (work, now, new SpotCosts(deadline, offers, carry, work));
         Way = _costs.WayToOnDemand();
-        Deadline = deadline with { FinishBy = deadline.FinishBy - work.Doubt - Way };
+        Deadline = deadline with { FinishBy = deadline.FinishBy - Way, Doubt = work.Doubt };
         var spot = offers.Where(offer => offer.IsSpot).ToList();
 
         // Of the machines on demand, the cheapest comes first that the checkpoint reaches in time.
@@ -56,7 +56,7 @@ internal sealed class SpotPolicy
         Limit = Spare <= TimeSpan.Zero ? _dearest : _least + ((_dearest - _least) * Math.Exp(-Spare / Rise));
     }
 
-    /// <summary>The deadline, less the time that is kept for a wrong estimate and for the way to on demand.</summary>
+    /// <summary>The deadline with the work's doubt, less the time for the way to on demand.</summary>
     public SpotDeadline Deadline { get; }
 
     /// <summary>The most that the work pays now for an hour of progress.</summary>

@@ -10,8 +10,8 @@ internal sealed record SpotWork(TimeSpan Left, TimeSpan Doubt = default)
     /// <summary>The part by which an estimate that no report confirms may be too low.</summary>
     private const double Error = 0.1;
 
-    /// <summary>At most this part of the first slack is kept back, so a tight deadline still takes spot.</summary>
-    private const double MostOfSlack = 0.25;
+    /// <summary>At most this part of the first slack is kept back, because that time is paid on demand.</summary>
+    private const double MostOfSlack = 0.1;
 
     /// <summary>Null: it has no checkpoint.</summary>
     public RegionId? CheckpointIn { get; init; }

@@ -63,7 +63,7 @@ public sealed class SpotPolicyTests
 
     [Theory]
     [InlineData(20, null, 5, 30)]
-    [InlineData(11, null, 5, 7.5)]
+    [InlineData(11, null, 5, 3)]
     [InlineData(20, 5.0, 5, 0)]
     [InlineData(20, 7.0, 7, 0)]
     public void Time_is_kept_back_until_reports_confirm_or_raise_the_estimate(
@@ -72,6 +72,19 @@ public sealed class SpotPolicyTests
         var work = SpotWork.Of(10 * s_hour, 5 * s_hour, reported * s_hour, window * s_hour)!;
 
         Assert.Equal((leftHours, doubtMinutes), (work.Left.TotalHours, Math.Round(work.Doubt.TotalMinutes, 1)));
+    }
+
+    [Theory]
+    [InlineData(0, false, null)]
+    [InlineData(54, false, false)]
+    [InlineData(54, true, true)]
+    public void The_time_that_is_kept_back_ends_a_wait_but_bars_no_spot(int doubtMinutes, bool isOpen, bool? isSpot)
+    {
+        var work = new SpotWork(s_hour, TimeSpan.FromMinutes(doubtMinutes));
+
+        var stance = Policy(17.75, work, 0, s_east with { IsOpen = isOpen }).Decide();
+
+        Assert.Equal(isSpot, stance.Rents.SingleOrDefault()?.IsSpot);
     }
 
     private static SpotOffer Offer(string region, Market market, double usd) =>

@@ -162,14 +162,14 @@ public sealed class RegionSpotTests
         var task = new TaskRow
         {
             Task = Some.Task(), Tenant = TenantId.Default, Name = "main-0", Phase = TaskPhase.Pending, Attempt = 1,
-            Attempts = [], SubmittedAt = Start, KeptRun = TimeSpan.FromHours(5),
+            Attempts = [], SubmittedAt = Start, KeptRun = TimeSpan.FromHours(8),
         };
         _region = RegionHarness.Confirmed(Settings, job, task);
         Tell(Spot, SpotNode, Full);
         Tell(OnDemand, Rented);
 
-        // It keeps back a tenth of the five hours, because no report confirms the estimate.
-        Assert.Matches("it waits for spot until .*13:16:40", Why.Evidence);
+        // It keeps back a tenth of the eight hours, because no report confirms the estimate.
+        Assert.Matches("it waits for spot until .*16:43:40", Why.Evidence);
     }
 
     [Fact]
