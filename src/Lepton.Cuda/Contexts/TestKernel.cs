@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -28,6 +29,7 @@ internal static class TestKernel
     /// <summary>Needs an open context on the one visible GPU.</summary>
     /// <param name="cuda">The handle of the driver's library.</param>
     /// <param name="ifLast">Hears the verdict for the case that this process now crashes or hangs.</param>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only the untrimmed child program runs this.")]
     public static ChildVerdict Run(nint cuda, Action<ChildVerdict> ifLast)
     {
         ifLast(NotRun("The check has crashed or hung in ManagedCuda."));
@@ -63,7 +65,7 @@ internal static class TestKernel
 
     /// <summary>The process ends right afterwards, which frees all that this allocates.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA2000", Justification = "See the summary.")]
+    [SuppressMessage("Reliability", "CA2000", Justification = "See the summary.")]
     private static ChildVerdict Compute(Action<ChildVerdict> ifLast)
     {
         var words = new uint[Words];
