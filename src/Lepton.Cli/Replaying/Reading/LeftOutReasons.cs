@@ -1,6 +1,6 @@
 namespace Lepton.Cli.Replaying;
 
-/// <summary>Why a line of an export counts in no result.</summary>
+/// <summary>Why a line of an export counts in no wait.</summary>
 internal static class LeftOutReasons
 {
     public const string NoRecord = "too few fields, as after a line break in a name";

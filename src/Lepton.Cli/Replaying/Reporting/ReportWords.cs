@@ -28,7 +28,7 @@ internal sealed class ReportWords(ReplayReport report)
         if (report.LeftOut.Length > 0)
         {
             var table = Table(["LINES", "REASON"], report.LeftOut, one => [$"{one.Lines:N0}", one.Reason]);
-            yield return new("Left out") { Tables = [table] };
+            yield return new("Left out of the waits") { Tables = [table] };
         }
 
         yield return new("Assumptions") { Items = report.Assumptions };
