@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
@@ -83,7 +84,8 @@ internal sealed class BridgeClient(IKubernetes api, PodOptions pods, ClusterOpti
                 if (line.Length > 0) takeLine(line);
             }
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or JsonException)
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or JsonException
+            or SocketException)
         {
             cancel.ThrowIfCancellationRequested();
             var why = failure is OperationCanceledException

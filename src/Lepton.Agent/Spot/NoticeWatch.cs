@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 
@@ -59,7 +60,8 @@ internal sealed class NoticeWatch(NoticeAddress address, TimeProvider time, ILog
                 answers = true;
             }
             catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException
-                or JsonException or FormatException or InvalidOperationException or KeyNotFoundException)
+                or SocketException or JsonException or FormatException or InvalidOperationException
+                or KeyNotFoundException)
             {
                 if (answers && !cancel.IsCancellationRequested) SpotEvents.Silent(log, address.Base, failure.Message);
                 answers = false;

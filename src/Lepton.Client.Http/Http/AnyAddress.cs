@@ -64,6 +64,9 @@ internal static class AnyAddress
         try
         {
             await socket.ConnectAsync(new IPEndPoint(address, port), cancel).ConfigureAwait(false);
+
+            // HttpClient reads this next, and after a reset would throw a bare SocketException. The socket caches it.
+            _ = socket.RemoteEndPoint;
             return socket;
         }
         catch

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Lepton.Contracts;
@@ -88,6 +89,10 @@ internal sealed partial class WebhookCaller(
         catch (HttpRequestException failure)
         {
             return new($"It could not be reached ({failure.HttpRequestError}).", true);
+        }
+        catch (SocketException failure)
+        {
+            return new($"It could not be reached ({failure.SocketErrorCode}).", true);
         }
         catch (OperationCanceledException)
         {

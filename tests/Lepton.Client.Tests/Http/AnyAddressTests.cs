@@ -42,6 +42,25 @@ public sealed class AnyAddressTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => connecting);
     }
 
+    [Fact]
+    public async Task A_server_that_dies_right_after_the_connect_is_a_failed_request()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAndReset });
+
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => http.GetAsync(new Uri($"http://{listener.LocalEndpoint}/"), Cancel));
+
+        async ValueTask<Stream> ConnectAndReset(SocketsHttpConnectionContext context, CancellationToken cancel)
+        {
+            var stream = (NetworkStream)await AnyAddress.Connect(context, cancel);
+            using (var server = await listener.AcceptSocketAsync(cancel)) server.LingerState = new(true, 0);
+            stream.Socket.Poll(-1, SelectMode.SelectRead);
+            return stream;
+        }
+    }
+
     /// <summary>No machine is asked: what each would do is told here.</summary>
     private async Task<Socket> Open(IPAddress address, CancellationToken cancel)
     {
