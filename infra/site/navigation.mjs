@@ -20,5 +20,7 @@ function itemsOf(row, listed) {
     listed.add(page);
     items.push({ text: read(page).match(/^# (.+)$/m)[1].replaceAll("`", ""), link: `/${routeOf(page)}` });
   }
-  return items.length > 1 ? [{ text: row.split("|")[1].trim(), collapsed: true, items }] : items;
+  if (items.length < 2) return items;
+  const text = row.split("|")[1].trim().replace(/\[(.+?)\]\(.+?\)/g, "$1");
+  return [{ text, collapsed: true, items }];
 }

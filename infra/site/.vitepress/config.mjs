@@ -13,6 +13,8 @@ export default defineConfig({
   srcDir: path.join(work, "pages"),
   cacheDir: path.join(work, "cache"),
   outDir: path.join(root, "artifacts/site"),
+  // Code blocks are small enough for output of 80 columns.
+  head: [["style", {}, ".vp-doc div[class*='language-'] { --vp-code-font-size: 13px; }"]],
   ignoreDeadLinks: "localhostLinks",
   // One script holds the navigation, instead of each page.
   metaChunk: true,
