@@ -2,7 +2,7 @@
 # Builds the one image that the Helm chart needs, for this machine's architecture. It needs Linux and gcc, no Docker.
 #   bash infra/image.sh REGISTRY/NAME:TAG [--archive FILE] [--base IMAGE] [--no-build] [-c CONFIGURATION]
 #   --archive FILE   writes the image to this file, and pushes nothing
-#   --base IMAGE     another image of ASP.NET Core 10 than Microsoft's, with sh, coreutils, grep, getent and setpriv
+#   --base IMAGE     another image of ASP.NET Core 11 than Microsoft's, with sh, coreutils, grep, getent and setpriv
 #   --no-build       takes the programs of the last build, in Release unless -c names another configuration
 set -eu
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -30,7 +30,7 @@ done
 [[ $image =~ ^(localhost|[^/]*[.:][^/]*)/([a-z0-9._/-]+):([A-Za-z0-9._-]+)$ ]] ||
   refuse "'$image' lacks a registry, a name in lower case or a tag. Write it as in registry.example/lepton:0.6.0."
 registry=${BASH_REMATCH[1]} name=${BASH_REMATCH[2]} tag=${BASH_REMATCH[3]}
-command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
+command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 11 SDK."
 command -v gcc >/dev/null || refuse "gcc is not on the PATH. It links the guard of pods."
 
 if [ -n "$archive" ]; then

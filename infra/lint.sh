@@ -78,12 +78,12 @@ if [ ${#shell[@]} != 0 ] && require shellcheck "Run: sudo apt-get install shellc
   LC_ALL=C.UTF-8 shellcheck --norc --external-sources --format=gcc -- "${shell[@]}" >&2 || failed=1
 fi
 
-if [ ${#scripts[@]} != 0 ] && require npm "Install Node 20.19 or newer."; then
+if [ ${#scripts[@]} != 0 ] && require npm "Install Node 26 or newer."; then
   if install_eslint; then
     "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.mjs" --max-warnings 0 -- "${scripts[@]}" >&2 ||
       failed=1
   else
-    fail "ESLint could not be installed. Install Node 20.19 or newer, and run: npm ci --prefix $tools"
+    fail "ESLint could not be installed. Install Node 26 or newer, and run: npm ci --prefix $tools"
   fi
 fi
 

@@ -42,7 +42,7 @@ fi
 set -- ${options[@]+"${options[@]}"}
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-command -v dotnet >/dev/null || { echo "dotnet is not on the PATH. Install the .NET 10 SDK." >&2; exit 2; }
+command -v dotnet >/dev/null || { echo "dotnet is not on the PATH. Install the .NET 11 SDK." >&2; exit 2; }
 if $compile && ! { [ "$(uname)" = Linux ] && command -v node >/dev/null; }; then
   echo "The tool package is not compiled ahead of time: that needs Linux and Node." >&2
   compile=false

@@ -18,7 +18,7 @@ set -eu
 lab=${LEPTON_LAB:-lab}
 home=${TMPDIR:-/tmp}/lepton-lab-$lab
 root=$(cd "$(dirname "$0")/../.." && pwd)
-program=${LEPTON_LAB_PROGRAM:-$root/src/Lepton.Cli/bin/Release/net10.0/lepton.dll}
+program=${LEPTON_LAB_PROGRAM:-$root/src/Lepton.Cli/bin/Release/net11.0/lepton.dll}
 all_regions=(us-east eu-west ap-south)
 
 say() { printf '%s\n' "$*" >&2; }

@@ -33,7 +33,7 @@ options=(-O --targetos linux --targetarch "${target#linux-}")
 frameworks=()
 for name in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   found=("$app/runtime/shared/$name"/*)
-  installed=$(dotnet --list-runtimes | sed -n "s|^$name \(10\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)
+  installed=$(dotnet --list-runtimes | sed -n "s|^$name \(11\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)
   frameworks+=(-r "${found[0]:-$installed}/*.dll")
 done
 

@@ -5,6 +5,6 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 mkdir -p "$1"
-cp -R src/Lepton.Cli/bin/Release/net10.0/. "$1"
-cp -R silos/Lepton.Local/bin/Release/net10.0/. "$1/local"
+cp -R src/Lepton.Cli/bin/Release/net11.0/. "$1"
+cp -R silos/Lepton.Local/bin/Release/net11.0/. "$1/local"
 bash infra/release/compile.sh "$1"

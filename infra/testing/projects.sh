@@ -125,7 +125,7 @@ run_project() {
     command+=(env DOTNET_TC_QuickJit=1 DOTNET_TC_CallCountThreshold=1000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0)
   fi
   if ! is_python "$name"; then
-    command+=("tests/$name/bin/Release/net10.0/$name" "${options[@]}")
+    command+=("tests/$name/bin/Release/net11.0/$name" "${options[@]}")
   elif python=$(command -v "${LEPTON_TEST_PYTHON:-python3}"); then
     command+=("$python" -B "tests/$name/run.py" --result-xml "$1/results/$name.xml" --lanes $((${jobs:?} > 1 ? 2 : 1)))
   else

@@ -8,11 +8,13 @@ source infra/testing/cache.sh
 
 build_release() {
   local runtime options=(-c Release -v q -p:LeptonChecks=false -p:RunAnalyzers=false -p:NuGetAudit=false)
+  # Earlier releases name an older .NET. They are built by today's SDK, and run on its runtime.
+  options+=(-p:RollForward=Major -p:TreatWarningsAsErrors=false)
   runtime=$(dirname "$(realpath "$(command -v dotnet)")")
-  mkdir -p "$1"/{source,dotnet} && git archive "$2" | tar -x -C "$1/source" &&
+  mkdir -p "$1"/{source,dotnet} && git archive "$2" | tar -x -C "$1/source" --exclude=global.json &&
     dotnet publish "$1/source/src/Lepton.Cli" "${options[@]}" -nodeReuse:false -o "$1/app" 9>&- &&
     cp -RL "$runtime"/{dotnet,host,shared} "$1/dotnet" &&
     rm -rf "$1"/{source,app/local/sample}
 }
 
-cached_tools programs "the release of commit $1" "" build_release "$1"
+cached_tools programs "the release of commit $1" "" build_release "$1" "$(dotnet --version)"

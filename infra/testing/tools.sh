@@ -4,10 +4,10 @@
 source infra/testing/python.sh
 
 require_dotnet() {
-  command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
+  command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 11 SDK."
   local version
   version=$(dotnet --version 2>&1 | head -n 1)
-  [[ $version == 10.* ]] || refuse "The .NET 10 SDK is needed, and 'dotnet --version' says: $version"
+  [[ $version == 11.* ]] || refuse "The .NET 11 SDK is needed, and 'dotnet --version' says: $version"
   # The test programs find the runtime by this variable, wherever it is installed.
   DOTNET_ROOT=$(dotnet --list-runtimes | sed -n 's|^Microsoft.NETCore.App .*\[\(.*\)/shared/.*|\1|p' | tail -n 1)
   export DOTNET_ROOT
@@ -30,7 +30,7 @@ install_chat() { conda_create "$1" "$2" && npm install --prefix "$1" --ignore-sc
 nuget_download() {
   mkdir -p "$1" && cat >"$1/download.csproj" <<PROJECT && dotnet restore "$1/download.csproj" --packages "$1/packages"
 <Project Sdk="Microsoft.NET.Sdk">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+  <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
   <ItemGroup><PackageDownload Include="$2" Version="[$3]" /></ItemGroup>
 </Project>
 PROJECT
@@ -39,9 +39,9 @@ PROJECT
 # install_tools NAME...: installs what the integration tests of these projects use into the user's cache.
 install_tools() {
   local folder
-  # Azurite is Microsoft's emulator of Azure's storage. Newer versions need Node 22.
+  # Azurite is Microsoft's emulator of Azure's storage.
   if references 'Shared/(Servers/\*|Buckets)' "$@"; then
-    use_tools azurite Azurite "azurite-table azurite-blob" npm_create azurite@3.35.0
+    use_tools azurite Azurite "azurite-table azurite-blob" npm_create azurite@3.38.0
   fi
   if references Shared/Buckets "$@"; then use_bucket_tools; fi
   if references Shared/Apptainer "$@"; then use_tools apptainer Apptainer apptainer conda_create apptainer=1.4.5; fi
@@ -52,12 +52,12 @@ install_tools() {
   if references Shared/Ec2 "$@"; then use_tools cloud moto moto_server conda_create moto=5.1.22 python=3.12; fi
   # The build of llama.cpp for CPUs is a fraction of the size of that for CUDA.
   if references Shared/TinyLanguageModel "$@" &&
-    use_tools chat "llama.cpp and OpenAI's client" llama-server install_chat 'llama.cpp=9222=cpu*' openai@6.30.1; then
+    use_tools chat "llama.cpp and OpenAI's client" llama-server install_chat 'llama.cpp=9222=cpu*' openai@7.83.0; then
     export LEPTON_TEST_NODE_MODULES=$folder/node_modules
   fi
   # The dashboard of Aspire receives OTLP, and has an API for the traces that it has got.
   if [[ " $* " == *" Lepton.EndToEnd.Tests "* ]] &&
-    use_tools otlp "the Aspire dashboard" "" nuget_download Aspire.Dashboard.Sdk.linux-x64 13.4.6; then
+    use_tools otlp "the Aspire dashboard" "" nuget_download Aspire.Dashboard.Sdk.linux-x64 13.6.5; then
     LEPTON_TEST_OTLP_RECEIVER=$(echo "$folder"/packages/*/*/tools/Aspire.Dashboard.dll)
     export LEPTON_TEST_OTLP_RECEIVER
   fi

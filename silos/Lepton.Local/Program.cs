@@ -32,7 +32,7 @@ static async Task<int> Run(LocalOptions options, CancellationToken _)
 {
     using var signals = new StopSignals();
     var errors = options.Errors().ToList();
-    foreach (var error in errors) await Console.Error.WriteLineAsync($"error: {error}");
+    foreach (var error in errors) await Console.Error.WriteLineAsync($"error: {error}", CancellationToken.None);
     if (errors.Count > 0) return 2;
 
     var plans = RegionPlan.For(options);
@@ -42,9 +42,9 @@ static async Task<int> Run(LocalOptions options, CancellationToken _)
     }
     catch (PortInUseException taken)
     {
-        foreach (var line in taken.Message.Split(Environment.NewLine)) await Console.Error.WriteLineAsync($"error: {line}");
+        foreach (var line in taken.Message.Split(Environment.NewLine)) await Console.Error.WriteLineAsync($"error: {line}", CancellationToken.None);
         await Console.Error.WriteLineAsync(
-            "  Another fleet may be running. Stop it, or choose other ports with --port, --silo-port, --gateway-port.");
+            "  Another fleet may be running. Stop it, or choose other ports with --port, --silo-port, --gateway-port.", CancellationToken.None);
         return 1;
     }
 
@@ -92,13 +92,13 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
     }
     catch (Exception error) when (error is StoreUnavailableException or PortInUseException or LeptonException or InvalidOperationException or ArgumentException or IOException or UnauthorizedAccessException)
     {
-        await Console.Error.WriteLineAsync($"error: {error.Message}");
+        await Console.Error.WriteLineAsync($"error: {error.Message}", CancellationToken.None);
         return 1;
     }
     catch (Exception error) when (!options.Verbose)
     {
-        await Console.Error.WriteLineAsync($"error: {error.GetBaseException().Message}");
-        await Console.Error.WriteLineAsync("  Add --verbose to see where this happened.");
+        await Console.Error.WriteLineAsync($"error: {error.GetBaseException().Message}", CancellationToken.None);
+        await Console.Error.WriteLineAsync("  Add --verbose to see where this happened.", CancellationToken.None);
         return 1;
     }
 }

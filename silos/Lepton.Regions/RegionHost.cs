@@ -189,8 +189,11 @@ public sealed class RegionHost : IAsyncDisposable
         OutageNotice.Give(Services.GetRequiredService<Orleans.IGrainFactory>(), Configuration, 2 * ShutdownLimit);
 
     /// <summary>A silo that cannot tell the others that it goes would try for ever: they see by themselves that it is gone.</summary>
-    public async ValueTask DisposeAsync() =>
-        await await Task.WhenAny(Stop(), Task.Delay(2 * ShutdownLimit));
+    public async ValueTask DisposeAsync()
+    {
+        var stop = Stop();
+        if (await TaskWait.EndsWithin(stop, 2 * ShutdownLimit)) await stop;
+    }
 
     private async Task Stop()
     {

@@ -264,7 +264,7 @@ internal static class AgentProcess
         var exit = await loop.Run(host);
         if (exit == AgentExit.HandedOver) host.HandOver();
         await ends.CancelAsync();
-        if (exit != AgentExit.HandedOver) await Task.WhenAny(Cleaned(host, parts), Task.Delay(s_waitForCleaning));
+        if (exit != AgentExit.HandedOver) await TaskWait.EndsWithin(Cleaned(host, parts), s_waitForCleaning);
         AgentEvents.Ends(log, options.Node, exit);
         return exit == AgentExit.Replaced ? Replaced : 0;
 

@@ -7,7 +7,10 @@ namespace Lepton.Api;
 /// <summary>The head of the OpenAPI document, and its types as they really come.</summary>
 internal static class ApiDescription
 {
-    public static void Configure(OpenApiOptions options) =>
+    public static void Configure(OpenApiOptions options)
+    {
+        // Client generators that read the description of earlier releases may not know OpenAPI 3.2.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.AddDocumentTransformer((document, _, _) =>
         {
             document.Info.Title = "Lepton";
@@ -25,6 +28,7 @@ internal static class ApiDescription
             AddTables(document);
             return Task.CompletedTask;
         });
+    }
 
     /// <summary>An operation that takes <c>format</c> can also answer with CSV.</summary>
     private static void AddTables(OpenApiDocument document)

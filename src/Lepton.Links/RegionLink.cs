@@ -227,7 +227,7 @@ public sealed class RegionLink : IAsyncDisposable
 
         public async Task EndLater()
         {
-            await Task.WhenAny(Ended, Task.Delay(s_lastAnswers));
+            await TaskWait.EndsWithin(Ended, s_lastAnswers);
             await DisposeAsync();
         }
 

@@ -22,7 +22,7 @@ public static partial class RawName
         while (!name.IsEmpty)
         {
             var isRune = Rune.DecodeFromUtf8(name, out var rune, out var length) == System.Buffers.OperationStatus.Done;
-            if (isRune && !(rune.Value == '\\' && IsWord(name))) text.Append(rune.ToString());
+            if (isRune && !(rune.Value == '\\' && IsWord(name))) text.Append(rune);
             else foreach (var part in name[..length]) text.Append(CultureInfo.InvariantCulture, $"\\x{part:X2}");
             name = name[length..];
         }

@@ -78,7 +78,7 @@ internal sealed class Lab : IAsyncDisposable
         var both = Task.WhenAll(Read(process.StandardOutput, output), Read(process.StandardError, error));
         await process.WaitForExitAsync();
         // What it has left in the background writes to logs; nothing more comes here.
-        await Task.WhenAny(both, Task.Delay(TimeSpan.FromSeconds(5)));
+        await TaskWait.EndsWithin(both, TimeSpan.FromSeconds(5));
         return (process.ExitCode, output.ToString(), error.ToString());
     }
 

@@ -76,7 +76,7 @@ public sealed class NoticesTests : IDisposable
               <id>Made.Up</id><version>1.0.0</version><license>{licence}</license><copyright>© The holder</copyright>
             </metadata></package>
             """);
-        Put("packages.lock.json", """{"dependencies": {"net10.0": {"Made.Up": {"resolved": "1.0.0"}}}}""");
+        Put("packages.lock.json", """{"dependencies": {"net11.0": {"Made.Up": {"resolved": "1.0.0"}}}}""");
         Put("package-lock.json", """{"packages": {"node_modules/@made/up": {"version": "2.0.0", "license": "MIT"}}}""");
         return Put("Made.proj", $"""
             <Project>

@@ -36,7 +36,7 @@ public sealed class TestCommandTests : IDisposable
         Put("bin/unshare", "exit 1");
         Put("bin/apt-get", "echo \"$*\" >>installed");
         Put("bin/dpkg-query", "echo installed base");
-        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) cat \"$2\" >built;; esac");
+        Put("bin/dotnet", "case $1 in --version) echo 11.0.100;; build) cat \"$2\" >built;; esac");
         Put("Lepton.Orleans.sln", "everything");
         Put("infra/lint.sh", "exit 0");
         Put("infra/pack.sh", "exit 0");
@@ -166,7 +166,7 @@ public sealed class TestCommandTests : IDisposable
     [InlineData("true", "--all")]
     public async Task Only_the_whole_run_lints_and_builds_with_analyzers(string checks, params string[] options)
     {
-        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) echo \"$LeptonChecks\" >built;; esac");
+        Put("bin/dotnet", "case $1 in --version) echo 11.0.100;; build) echo \"$LeptonChecks\" >built;; esac");
         Put("infra/lint.sh", ": >linted");
         await Run(options);
         Assert.Equal((checks, checks != ""), (File.ReadAllText(At("built")).Trim(), File.Exists(At("linted"))));
@@ -204,7 +204,7 @@ public sealed class TestCommandTests : IDisposable
 
     [Theory]
     [InlineData("infra/lint.sh", "9 passed, 1 failed, 0 skipped")]
-    [InlineData("tests/Lepton.Store.Tests/bin/Release/net10.0/Lepton.Store.Tests", "7 passed, 1 failed, 0 skipped")]
+    [InlineData("tests/Lepton.Store.Tests/bin/Release/net11.0/Lepton.Store.Tests", "7 passed, 1 failed, 0 skipped")]
     public async Task A_linter_that_complains_and_a_project_that_crashes_count_as_a_failure(string program, string last)
     {
         Put(program, "echo it broke >&2; exit 1");
@@ -255,7 +255,7 @@ public sealed class TestCommandTests : IDisposable
     [Fact]
     public async Task Runs_no_test_after_a_build_that_failed()
     {
-        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) echo error CS0103; exit 1;; esac");
+        Put("bin/dotnet", "case $1 in --version) echo 11.0.100;; build) echo error CS0103; exit 1;; esac");
         var (output, _, exit) = await Run();
         Assert.Equal(("0 passed, 1 failed, 0 skipped", 1), (output[^1], exit));
         Assert.Contains("error CS0103", output);
@@ -334,7 +334,7 @@ public sealed class TestCommandTests : IDisposable
     {
         var name = $"Lepton.{word}.Tests";
         Put($"tests/{name}/{name}.csproj", uses);
-        Put($"tests/{name}/bin/Release/net10.0/{name}", $"echo '   {name}  {counts}, Not Run: 0, Time: 1s'\n{then}");
+        Put($"tests/{name}/bin/Release/net11.0/{name}", $"echo '   {name}  {counts}, Not Run: 0, Time: 1s'\n{then}");
     }
 
     private void Put(string path, string script)

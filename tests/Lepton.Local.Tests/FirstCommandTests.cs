@@ -10,7 +10,7 @@ public sealed class FirstCommandTests : IDisposable
 
     private readonly string _checkout = Directory.CreateTempSubdirectory("lepton's $checkout ").FullName;
 
-    private string FleetFolder => $"{_checkout}/silos/Lepton.Local/bin/Debug/net10.0/";
+    private string FleetFolder => $"{_checkout}/silos/Lepton.Local/bin/Debug/net11.0/";
 
     public void Dispose() => Directory.Delete(_checkout, recursive: true);
 
@@ -19,7 +19,7 @@ public sealed class FirstCommandTests : IDisposable
     [InlineData("/home/a b/.dotnet", 9000, "/home/a b/.dotnet,http://127.0.0.1:9000/")]
     public async Task The_printed_line_gives_a_shell_the_lepton_of_the_checkout(string dotnet, int port, string seen)
     {
-        var folder = Directory.CreateDirectory($"{_checkout}/src/Lepton.Cli/bin/Debug/net10.0").FullName;
+        var folder = Directory.CreateDirectory($"{_checkout}/src/Lepton.Cli/bin/Debug/net11.0").FullName;
         File.CreateSymbolicLink($"{folder}/lepton", "/bin/sh");
 
         var export = CheckoutCommandLine.Export(FleetFolder, dotnet + Runtime, new Uri($"http://127.0.0.1:{port}"));

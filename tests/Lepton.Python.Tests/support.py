@@ -25,7 +25,7 @@ import lepton_orleans as lp
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-LEPTON = Path(os.environ.get("LEPTON_TEST_PROGRAMS") or ROOT / "src/Lepton.Cli/bin/Release/net10.0", "lepton")
+LEPTON = Path(os.environ.get("LEPTON_TEST_PROGRAMS") or ROOT / "src/Lepton.Cli/bin/Release/net11.0", "lepton")
 # This limit only ends a test that hangs.
 LIMIT = 300
 

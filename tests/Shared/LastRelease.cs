@@ -19,7 +19,7 @@ internal static class LastRelease
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
               </PropertyGroup>
               <ItemGroup><Reference Include="{await Folder()}/local/silo/*.dll" /></ItemGroup>

@@ -82,7 +82,7 @@ internal sealed class ViewGrain(GrainSetup setup, IClusterMembershipService memb
     private async Task<SeatWord?> Vote(RegionId region)
     {
         var word = Ask<SeatWord>(Address.Seat(region), new AskSeat());
-        return await Task.WhenAny(word, Task.Delay(s_patience, setup.Clock)) == word ? await word : null;
+        return await TaskWait.EndsWithin(word, s_patience, setup.Clock) ? await word : null;
     }
 
     /// <summary>A region and a coordinator have all regions as their neighbours.</summary>

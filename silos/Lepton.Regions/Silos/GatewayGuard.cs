@@ -77,7 +77,7 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
     /// <summary>A key that is revoked or expires ends what it has opened.</summary>
     private async Task EndWithKey(ConnectionContext connection, string? key, Task served)
     {
-        while (await Task.WhenAny(served, Task.Delay(s_judgeEvery)) != served)
+        while (!await TaskWait.EndsWithin(served, s_judgeEvery))
         {
             var verdict = await keys.Judge(key, CancellationToken.None);
             if (verdict.Why is null || ProblemCodes.IsTransient(verdict.Code!)) continue;

@@ -125,7 +125,7 @@ internal sealed class SamePaths(
 
     private async Task Follow(Task exited)
     {
-        while (await Task.WhenAny(exited, Task.Delay(s_every, clock)) != exited)
+        while (!await TaskWait.EndsWithin(exited, s_every, clock))
         {
             if (FindLostSave() is { } why) reports.NotKept(CheckpointProblem.SavedElsewhere, why);
         }

@@ -91,7 +91,7 @@ internal sealed partial class SeparateFolder(
     private async Task Follow(RunningAttempt attempt)
     {
         var exited = attempt.Execution.Exited;
-        while (await Task.WhenAny(exited, Task.Delay(s_every, clock)) != exited)
+        while (!await TaskWait.EndsWithin(exited, s_every, clock))
         {
             if (await Exchange(isFinal: false) is not { } why || exited.IsCompleted) continue;
             attempt.Stop(AttemptEndCause.Internal, null, why);

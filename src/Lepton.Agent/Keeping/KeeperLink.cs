@@ -62,7 +62,7 @@ internal sealed class KeeperLink : IDisposable
         return null;
     }
 
-    private async Task<bool> Answers(TimeSpan within) => await Task.WhenAny(_all.Task, Task.Delay(within)) == _all.Task;
+    private Task<bool> Answers(TimeSpan within) => TaskWait.EndsWithin(_all.Task, within);
 
     /// <exception cref="KeeperLostException">The keeper ended meanwhile: whether the command was started is not known.</exception>
     /// <exception cref="InvalidOperationException">This machine cannot start it.</exception>

@@ -78,7 +78,7 @@ internal sealed class ProcessHandle : IAttemptProcess
 
     private async Task KillAfter(TimeSpan grace)
     {
-        if (grace > TimeSpan.Zero) await Task.WhenAny(Exited, Task.Delay(grace));
+        if (grace > TimeSpan.Zero) await TaskWait.EndsWithin(Exited, grace);
         SignalGroup(Native.SigKill);
         _isKilled = true;
     }

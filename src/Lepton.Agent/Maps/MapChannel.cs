@@ -97,7 +97,7 @@ internal sealed class MapChannel(
     /// <summary>The thread may not have begun to wait for its pipe yet.</summary>
     private async Task Unblocked(Task thread)
     {
-        while (await Task.WhenAny(thread, Task.Delay(10)) != thread) pipes.Unblock();
+        while (!await TaskWait.EndsWithin(thread, TimeSpan.FromMilliseconds(10))) pipes.Unblock();
     }
 
     private Task OnThread(Action loop) => Task.Factory.StartNew(

@@ -68,7 +68,7 @@ internal sealed class TreeSweeper : IAsyncDisposable
             {
                 foreach (var wanted in open.Where(w => !w.Found)) wanted.Done.TrySetResult();
                 open.RemoveAll(w => !w.Found);
-                if (killed.Count > 0) await Task.WhenAny(Task.WhenAll(killed), Task.Delay(s_patienceBeforeWarning));
+                if (killed.Count > 0) await TaskWait.EndsWithin(Task.WhenAll(killed), s_patienceBeforeWarning);
                 else if (open.Count > 0) await Task.Delay(50);
             }
             else

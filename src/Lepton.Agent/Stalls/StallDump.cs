@@ -28,7 +28,7 @@ internal sealed class StallDump(
             using var limit = new CancellationTokenSource(dumpLimit);
             var outcome = await Run(new ExecRequest(command, HasInput: false, null, null), limit.Token);
             folder.TellLog($"progress.onStall {outcome}");
-            await Task.WhenAny(execution.Exited, Task.Delay(s_linger));
+            await TaskWait.EndsWithin(execution.Exited, s_linger);
         }
         finally
         {

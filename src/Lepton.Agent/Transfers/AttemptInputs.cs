@@ -75,7 +75,7 @@ internal sealed class AttemptInputs(
         try
         {
             var fetching = FetchAll(entries, staging, cancel);
-            while (await Task.WhenAny(fetching, Task.Delay(s_tellEvery, CancellationToken.None)) != fetching)
+            while (!await TaskWait.EndsWithin(fetching, s_tellEvery))
             {
                 Progress(ProgressOf(entries));
             }

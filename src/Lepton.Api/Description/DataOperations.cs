@@ -284,7 +284,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
     private static OpenApiRequestBody Body(string type, OpenApiSchema schema) =>
         new() { Required = true, Content = Content(type, schema) };
 
-    private static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema? schema) =>
+    private static Dictionary<string, IOpenApiMediaType> Content(string type, IOpenApiSchema? schema) =>
         new() { [type] = new OpenApiMediaType { Schema = schema } };
 
     private static string Key(int status) => status.ToString(CultureInfo.InvariantCulture);

@@ -65,7 +65,7 @@ internal static class SessionOperations
             operation.Responses[status] = new OpenApiResponse
             {
                 Description = meaning,
-                Content = new Dictionary<string, OpenApiMediaType> { ["application/problem+json"] = problem },
+                Content = new Dictionary<string, IOpenApiMediaType> { ["application/problem+json"] = problem },
             };
         }
 

@@ -21,7 +21,7 @@ internal static class SpecBodies
         foreach (var (_, _, operation) in document.AllOperations())
         {
             if (!s_operations.Contains(operation.OperationId)) continue;
-            foreach (var body in operation.RequestBody!.Content!.Values) body.Schema = spec;
+            foreach (var body in operation.RequestBody!.Content!.Values.Cast<OpenApiMediaType>()) body.Schema = spec;
         }
     }
 

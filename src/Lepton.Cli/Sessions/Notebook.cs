@@ -74,7 +74,8 @@ internal sealed class Notebook(CommandContext context, ForwardedPort local)
         var (port, token) = await Address(sessions, cancel);
         var serving = local.Serve(context, c => sessions.Connect(port, c), cancel);
         // The printer would break the address at the width of the terminal.
-        await context.Terminal.Out.WriteLineAsync($"http://{local.Address}/lab?token={Uri.EscapeDataString(token)}");
+        await context.Terminal.Out.WriteLineAsync(
+            $"http://{local.Address}/lab?token={Uri.EscapeDataString(token)}", CancellationToken.None);
         await context.Terminal.Out.FlushAsync(cancel);
         await serving;
     }

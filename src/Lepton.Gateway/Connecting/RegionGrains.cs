@@ -111,7 +111,7 @@ internal sealed class RegionGrains : IRegionGateway, IClientConnectionRetryFilte
     {
         _learnFleet.Dispose();
         _keys?.Dispose();
-        if (_lepton is not null) await Task.WhenAny(_lepton.Journal.DisposeAsync().AsTask(), Task.Delay(s_pause));
+        if (_lepton is not null) await TaskWait.EndsWithin(_lepton.Journal.DisposeAsync().AsTask(), s_pause);
         try
         {
             using var patience = new CancellationTokenSource(s_pause);

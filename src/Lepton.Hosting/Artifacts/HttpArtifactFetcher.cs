@@ -163,7 +163,7 @@ public sealed class HttpArtifactFetcher : IDisposable
     private static SocketsHttpHandler NewHandler()
     {
         var handler = RegionHttp.NewHandler();
-        // What .NET 10 speaks well on both ends: Brotli, gzip. (No zstd in the base library.)
+        // Regions of every release speak Brotli and gzip.
         handler.AutomaticDecompression = DecompressionMethods.Brotli | DecompressionMethods.GZip;
         handler.ConnectTimeout = TimeSpan.FromSeconds(5);
         handler.PooledConnectionLifetime = TimeSpan.FromMinutes(2);

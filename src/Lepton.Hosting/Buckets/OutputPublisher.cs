@@ -54,8 +54,7 @@ internal sealed partial class OutputPublisher(
     {
         // A grain waits only seconds for an answer, so the work goes on between its questions.
         var work = _running.GetOrAdd(task, _ => new(() => Task.Run(() => Try(publish)))).Value;
-        await Task.WhenAny(work, Task.Delay(s_answerWithin, time));
-        if (!work.IsCompleted) return new Busy(s_answerWithin / 10);
+        if (!await TaskWait.EndsWithin(work, s_answerWithin, time)) return new Busy(s_answerWithin / 10);
         _running.TryRemove(task, out _);
         var ((why, mayPass), since) = (await work, time.GetUtcNow() - endedAt);
         if (why is not null) LogFailed(task, why);
@@ -65,8 +64,7 @@ internal sealed partial class OutputPublisher(
     }
 
     /// <remarks>What fails here is left to the <see cref="UploadSweep"/> of the region that took the upload.</remarks>
-    public Task Clear(TaskRow task, string prefix) => Task.WhenAny(
-        Task.Delay(s_answerWithin, time),
+    public Task Clear(TaskRow task, string prefix) => TaskWait.EndsWithin(
         Task.Run(async () =>
         {
             var staging = OutputPlaces.Staging(ObjectUri.Parse(prefix)!.Value, task.Task);
@@ -75,7 +73,9 @@ internal sealed partial class OutputPublisher(
             Task all = Parallel.ForEachAsync(
                 uris.Where(staging.Holds), Options, async (uri, cancel) => await store.Delete(uri, cancel));
             await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }));
+        }),
+        s_answerWithin,
+        time);
 
     /// <remarks>The source is not disposed, because a copy may still read its token.</remarks>
     public void Dispose() => _closing.Cancel();

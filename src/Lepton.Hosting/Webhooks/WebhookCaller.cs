@@ -52,8 +52,7 @@ internal sealed partial class WebhookCaller(
 
         // A grain waits only seconds for an answer, so a slow call continues between its questions.
         var call = _calls.GetOrAdd(payload.Id, _ => new(() => Post(hook, payload))).Value;
-        await Task.WhenAny(call, Task.Delay(s_shortestPause, time));
-        if (!call.IsCompleted) return new Busy(s_shortestPause);
+        if (!await TaskWait.EndsWithin(call, s_shortestPause, time)) return new Busy(s_shortestPause);
         _calls.TryRemove(payload.Id, out _);
         if (await call is not { } failure) return Ack.Done;
         LogFailed(payload.Webhook, payload.Subject, failure.Why);

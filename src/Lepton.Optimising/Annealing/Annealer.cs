@@ -123,6 +123,7 @@ public static class Annealer
         public byte HomeChance;
     }
 
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Maintainability", "CA1517", Justification = "It writes by ref.")]
     private static void DrawTasks(
         Span<Draw> draws, int[] tasks, Neighbourhood around, uint swapsBelow, uint displacesBelow, ref SeedStream random)
     {

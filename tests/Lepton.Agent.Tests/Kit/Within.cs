@@ -15,7 +15,8 @@ internal static class Within
 
     public static async Task Limit(Task task, string what)
     {
-        if (await Task.WhenAny(task, Task.Delay(s_limit)) != task) Assert.Fail($"Waited {s_limit.TotalSeconds} s for: {what}.");
+        await task.WaitAsync(s_limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!task.IsCompleted) Assert.Fail($"Waited {s_limit.TotalSeconds} s for: {what}.");
         await task;
     }
 

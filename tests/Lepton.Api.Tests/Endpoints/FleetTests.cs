@@ -51,7 +51,7 @@ public sealed class FleetTests
     public async Task Shows_the_state_of_a_grain_whose_key_has_slashes()
     {
         await using var server = await ApiServer.Start();
-        var state = System.Text.Json.JsonDocument.Parse("""{"phase": "Running"}""").RootElement;
+        var state = System.Text.Json.JsonElement.Parse("""{"phase": "Running"}""");
         server.Lepton.Grains[("task", "us-east.01AAA/0", "eu-west")] = new GrainDetail { Kind = "Task", Key = "us-east.01AAA/0", Region = "eu-west", ETag = 7, Stored = state, Owes = [] };
         var grain = await server.Client.GetGrainAsync("task", "us-east.01AAA/0", "eu-west");
         Assert.Equal(

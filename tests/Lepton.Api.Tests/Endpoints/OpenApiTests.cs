@@ -14,7 +14,7 @@ public sealed class OpenApiTests
     {
         var (response, body) = await server.Get("/openapi/v1.json");
         Assert.Equal(200, (int)response.StatusCode);
-        return JsonDocument.Parse(body).RootElement;
+        return JsonElement.Parse(body);
     }
 
     [Fact]

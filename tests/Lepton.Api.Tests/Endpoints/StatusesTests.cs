@@ -22,7 +22,7 @@ public sealed class StatusesTests : IAsyncLifetime
         if (s_description is null) (_, s_description) = await _server.Get("/openapi/v1.json");
         _operations =
         [
-            .. from path in JsonDocument.Parse(s_description).RootElement.GetProperty("paths").EnumerateObject()
+            .. from path in JsonElement.Parse(s_description).GetProperty("paths").EnumerateObject()
                where !path.Name.StartsWith("/data/", StringComparison.Ordinal)      // Only a region maps these.
                from method in path.Value.EnumerateObject()
                where !method.Value.GetProperty("responses").TryGetProperty("101", out _)    // And the WebSockets.

@@ -26,7 +26,7 @@ public sealed class TaskTests
         var (response, body) = await server.Get(path);
         Assert.Equal(200, (int)response.StatusCode);
         Assert.Equal("application/json", response.Content.Headers.ContentType?.MediaType);
-        Assert.Equal(Id, JsonDocument.Parse(body).RootElement.GetProperty("id").GetString());
+        Assert.Equal(Id, JsonElement.Parse(body).GetProperty("id").GetString());
     }
 
     [Theory]

@@ -41,7 +41,8 @@ internal sealed class DataRegion : IAsyncDisposable
         }
         catch
         {
-            await Console.Error.WriteLineAsync(region._folder.EndOf("silo.log") + region._folder.EndOf("agent.log"));
+            await Console.Error.WriteLineAsync(
+                region._folder.EndOf("silo.log") + region._folder.EndOf("agent.log"), CancellationToken.None);
             await region.DisposeAsync();
             throw;
         }

@@ -46,7 +46,8 @@ internal sealed class PodKills(BenchCluster cluster, int tasks)
         async Task At(double share, string what, Func<Task> disturb)
         {
             await Until(async () => (await File.ReadAllLinesAsync(Starts, cancel)).Length >= share * tasks);
-            await Console.Error.WriteLineAsync($"{what}, after {File.ReadAllLines(Starts).Length} starts");
+            await Console.Error.WriteLineAsync(
+                $"{what}, after {File.ReadAllLines(Starts).Length} starts", CancellationToken.None);
             await disturb();
         }
 
@@ -77,7 +78,7 @@ internal sealed class PodKills(BenchCluster cluster, int tasks)
 
         foreach (var same in others.GroupBy(attempt => $"{attempt.End}: {attempt.Message}"))
         {
-            await Console.Error.WriteLineAsync($"{same.Count()} {same.Key}");
+            await Console.Error.WriteLineAsync($"{same.Count()} {same.Key}", CancellationToken.None);
         }
 
         var ended = others.FindAll(attempt => attempt.End != "NotStarted");

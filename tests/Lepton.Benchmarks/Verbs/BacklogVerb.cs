@@ -34,7 +34,7 @@ internal static class BacklogVerb
         for (var round = -1; round < rounds; round++)
         {
             var (a, b) = (await few.Round(Short - slots), await many.Round(Short - slots));
-            await Console.Error.WriteLineAsync($"{(round < 0 ? "warm-up" : $"round {round + 1}")}: {a:0} starts/s from {Short}, {b:0} from {jobs}");
+            await Console.Error.WriteLineAsync($"{(round < 0 ? "warm-up" : $"round {round + 1}")}: {a:0} starts/s from {Short}, {b:0} from {jobs}", CancellationToken.None);
             if (round < 0) continue;
             fromFew.Add(a);
             fromMany.Add(b);

@@ -89,7 +89,7 @@ internal static class EndToEndVerb
         var only = parse.GetValue(Only)!.Split(',', StringSplitOptions.TrimEntries).ToHashSet();
         if (only.FirstOrDefault(m => !Metrics.Contains(m)) is { } unknown)
         {
-            await Console.Error.WriteLineAsync($"'{unknown}' is no metric of endtoend. Use one of {string.Join(", ", Metrics)}.");
+            await Console.Error.WriteLineAsync($"'{unknown}' is no metric of endtoend. Use one of {string.Join(", ", Metrics)}.", CancellationToken.None);
             return 2;
         }
 
@@ -221,7 +221,7 @@ internal static class EndToEndVerb
             var run = await EndToEnd.Run.Of(https, tasks, () => Measures.Array(https, tasks));
             var after = await EndToEnd.Run.Of(plain, tasks, () => Measures.Array(plain, tasks));
             measured.Add((run.PerSecond / ((before.PerSecond + after.PerSecond) / 2), after, run));
-            await Console.Error.WriteLineAsync($"https_ratio run {i + 1}: {measured[i].Ratio:0.000}\n  https {run}\n  plain {after}");
+            await Console.Error.WriteLineAsync($"https_ratio run {i + 1}: {measured[i].Ratio:0.000}\n  https {run}\n  plain {after}", CancellationToken.None);
             before = after;
         }
 

@@ -35,7 +35,7 @@ internal static class FailoverVerb
             await fleet.Kill(leader);
             (_, term) = await Leader(fleet, leader, led + 1, cancel);
             took.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
-            await Console.Error.WriteLineAsync($"kill {kill + 1}: {took[^1]:0} ms, term {led} to {term}");
+            await Console.Error.WriteLineAsync($"kill {kill + 1}: {took[^1]:0} ms, term {led} to {term}", CancellationToken.None);
             await fleet.Restart(leader);
         }
 

@@ -117,7 +117,8 @@ internal static class FrameworksVerb
         }
         catch (TrainingFailedException failure)
         {
-            await Console.Error.WriteLineAsync($"{framework} on {nodes} has failed. {failure.Message}");
+            await Console.Error.WriteLineAsync(
+                $"{framework} on {nodes} has failed. {failure.Message}", CancellationToken.None);
             await run.Abandon();
             Print("runs_failed", 1);
             return false;

@@ -78,7 +78,7 @@ internal static class LongRunVerb
             await Task.Delay(TimeSpan.FromSeconds(1), cancel);
         }
 
-        foreach (var region in regions) await Console.Error.WriteLineAsync($"{region.Region}: {(File.Exists(region.LogFile) ? await File.ReadAllTextAsync(region.LogFile, cancel) : "no log")}");
+        foreach (var region in regions) await Console.Error.WriteLineAsync($"{region.Region}: {(File.Exists(region.LogFile) ? await File.ReadAllTextAsync(region.LogFile, cancel) : "no log")}", CancellationToken.None);
         return false;
     }
 

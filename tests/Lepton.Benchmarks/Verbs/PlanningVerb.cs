@@ -53,7 +53,7 @@ internal static class PlanningVerb
             planning.AddRange(await Starts(fleet, samples, cancel));
             await over.CancelAsync();
             passes += await looks;
-            await Console.Error.WriteLineAsync($"round {round + 1}: {passes} looks so far");
+            await Console.Error.WriteLineAsync($"round {round + 1}: {passes} looks so far", CancellationToken.None);
         }
 
         idle.Sort();
@@ -117,7 +117,7 @@ internal static class PlanningVerb
             try
             {
                 var pass = await fleet.Lepton.RebalanceAsync(apply: false, over);
-                if (looks == 0) await Console.Error.WriteLineAsync(pass.Found);
+                if (looks == 0) await Console.Error.WriteLineAsync(pass.Found, CancellationToken.None);
             }
             catch (Exception) when (over.IsCancellationRequested)
             {

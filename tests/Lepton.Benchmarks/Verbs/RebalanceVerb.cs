@@ -45,17 +45,17 @@ internal static class RebalanceVerb
         }
         catch (TimeoutException slow)
         {
-            await Console.Error.WriteLineAsync(slow.Message);
+            await Console.Error.WriteLineAsync(slow.Message, CancellationToken.None);
             return 1;
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            await Console.Error.WriteLineAsync("Stopped.");
+            await Console.Error.WriteLineAsync("Stopped.", CancellationToken.None);
             return 130;
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"Not done after {Longest.TotalMinutes:0} minutes. The machine may be busy: take fewer --tasks.");
+            await Console.Error.WriteLineAsync($"Not done after {Longest.TotalMinutes:0} minutes. The machine may be busy: take fewer --tasks.", CancellationToken.None);
             return 1;
         }
     }

@@ -61,7 +61,7 @@ internal static class SilosVerb
         {
             var single = await Rate(one, null, tasks, cancel);
             measured.Add((await Rate(several, postgres, tasks, cancel), single));
-            await Console.Error.WriteLineAsync($"run {i + 1}: {measured[i].Several}; one silo {measured[i].One}");
+            await Console.Error.WriteLineAsync($"run {i + 1}: {measured[i].Several}; one silo {measured[i].One}", CancellationToken.None);
         }
 
         var (pace, beside) = measured.OrderBy(m => m.Several.Rate / m.One.Rate).ElementAt(runs / 2);
@@ -113,7 +113,7 @@ internal static class SilosVerb
             region.Kill(kill);
             await Task.Delay(s_after, cancel);
             gaps.Add(work.LongestGapSince(at).TotalMilliseconds);
-            await Console.Error.WriteLineAsync($"kill {kill + 1}: nothing ended for {gaps[^1]:0} ms; {work.Done} jobs ended so far");
+            await Console.Error.WriteLineAsync($"kill {kill + 1}: nothing ended for {gaps[^1]:0} ms; {work.Done} jobs ended so far", CancellationToken.None);
         }
 
         await enough.CancelAsync();

@@ -33,7 +33,8 @@ internal static class StartupVerb
     {
         var (turns, tasks) = (parse.GetValue(s_turns), parse.GetValue(s_tasks));
         await using var folder = new DrillFolder(Directory.CreateTempSubdirectory("lepton-bench-").FullName);
-        await Console.Error.WriteLineAsync("Preparing the release. Without LEPTON_TEST_RELEASE, that takes minutes.");
+        await Console.Error.WriteLineAsync(
+            "Preparing the release. Without LEPTON_TEST_RELEASE, that takes minutes.", CancellationToken.None);
         await ReleaseFiles.Unpack(folder.Path);
         ClearRuntimeSettings();
         await using var release = new MeasuredBuild(folder.Path, dll => [Path.ChangeExtension(dll, null)]);

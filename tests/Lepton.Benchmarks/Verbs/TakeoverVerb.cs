@@ -124,7 +124,7 @@ internal static class TakeoverVerb
         async Task<double> Array(string what)
         {
             var perSecond = await cost.TasksPerSecond(tasks, cancel);
-            await Console.Error.WriteLineAsync($"{what}: {perSecond:0} tasks a second");
+            await Console.Error.WriteLineAsync($"{what}: {perSecond:0} tasks a second", CancellationToken.None);
             return perSecond;
         }
     }

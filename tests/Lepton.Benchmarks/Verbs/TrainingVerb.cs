@@ -35,7 +35,8 @@ internal static class TrainingVerb
             if (faults.Contains(FaultKind.Disk) && !SmallDisks.AreAvailable)
             {
                 if (await SmallDisks.RunInNamespace(cancel) is { } exitCode) return exitCode;
-                await Console.Error.WriteLineAsync("This machine allows no mount namespace, so no disk is filled.");
+                await Console.Error.WriteLineAsync(
+                    "This machine allows no mount namespace, so no disk is filled.", CancellationToken.None);
                 faults = Array.FindAll(faults, kind => kind != FaultKind.Disk);
             }
 
@@ -66,7 +67,8 @@ internal static class TrainingVerb
             {
                 var rank = results.Count(earlier => earlier.Kind == kind) % TrainingRun.Ranks;
                 results.Add(await new Faults(region, run, cancel).Cause(kind, rank));
-                await Console.Error.WriteLineAsync($"{results.Count} of {kinds.Length}, rank {rank}: {results[^1]}");
+                await Console.Error.WriteLineAsync(
+                    $"{results.Count} of {kinds.Length}, rank {rank}: {results[^1]}", CancellationToken.None);
             }
 
             run.EndAt(run.StateOf(0).Step + 20);
@@ -74,7 +76,8 @@ internal static class TrainingVerb
         }
         catch (TrainingFailedException failure)
         {
-            await Console.Error.WriteLineAsync($"{region.Logs}\nThe training has failed. {failure.Message}");
+            await Console.Error.WriteLineAsync(
+                $"{region.Logs}\nThe training has failed. {failure.Message}", CancellationToken.None);
             Figure.Print(Name, "runs_failed", 1, "", ("faults", results.Count));
             return false;
         }

@@ -80,7 +80,7 @@ public sealed class CompareTests
     public async Task Writes_data_and_ids()
     {
         await using var server = await With(ATask(0, "0.1", 0.5), ATask(1, "0.01", 0.25));
-        var best = JsonDocument.Parse((await CliRun.Of(server, "compare", Job, "-o", "json")).Out).RootElement[0];
+        var best = JsonElement.Parse((await CliRun.Of(server, "compare", Job, "-o", "json")).Out)[0];
         Assert.Equal($"{Job}/1", best.GetProperty("task").GetString());
         Assert.Equal("0.01", best.GetProperty("parameters").GetProperty("rate").GetString());
         Assert.Equal(0.25, best.GetProperty("metrics").GetProperty("loss").GetDouble());

@@ -57,7 +57,7 @@ public sealed class ConfigTests : IDisposable
     public async Task Lists_as_json_too()
     {
         var run = await Run("config", "list", "-o", "json");
-        var lines = JsonDocument.Parse(run.Out).RootElement.EnumerateArray().ToList();
+        var lines = JsonElement.Parse(run.Out).EnumerateArray().ToList();
         Assert.Equal(["context", "server", "output"], lines.Select(l => l.GetProperty("key").GetString()));
         Assert.Equal(["default", "default", "--output"], lines.Select(l => l.GetProperty("from").GetString()));
     }

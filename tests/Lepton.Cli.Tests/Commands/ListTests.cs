@@ -68,7 +68,7 @@ public sealed class ListTests
         Assert.Equal((0, "us-east/n01 draining: Draining, 2 attempts on it"), (run.Exit, run.Out.Trim()));
         Assert.Equal(("us-east/n01", NodeAction.Drain, "new memory"), Assert.Single(server.Lepton.Holds));
         var resumed = await CliRun.Of(["node", "resume", "us-east/n01", "-o", "json", "--server", server.Address.ToString()]);
-        Assert.Equal("None", JsonDocument.Parse(resumed.Out).RootElement.GetProperty("hold").GetString());
+        Assert.Equal("None", JsonElement.Parse(resumed.Out).GetProperty("hold").GetString());
         Assert.NotEqual(0, (await CliRun.Of(["node", "cordon", "us-east/none", "--server", server.Address.ToString()])).Exit);
     }
 

@@ -10,7 +10,7 @@ public sealed class RunTests
     private const string Job = "us-east.01AAA";
     private const string Id = Job + "/0";
 
-    private static JsonElement Sent(ApiServer server) => JsonDocument.Parse(server.Lepton.Submits.Single().Body).RootElement;
+    private static JsonElement Sent(ApiServer server) => JsonElement.Parse(server.Lepton.Submits.Single().Body);
 
     /// <summary>A server on which the next job has run already.</summary>
     private static async Task<ApiServer> WithTask(string state, int? exitCode = 0, string? message = null, string log = "")
@@ -94,7 +94,7 @@ public sealed class RunTests
         await using var server = await WithTask("Succeeded");
         string[] words = ["run", "--server", server.Address.ToString(), .. options.Split(' '), "--", "true"];
         Assert.Equal(0, (await CliRun.Of(words, "", environment: new() { ["HOME"] = "/home/me" })).Exit);
-        AssertHolds(JsonDocument.Parse(expected).RootElement, Sent(server));
+        AssertHolds(JsonElement.Parse(expected), Sent(server));
     }
 
     private static void AssertHolds(JsonElement expected, JsonElement actual)
@@ -109,7 +109,7 @@ public sealed class RunTests
         await using var server = await WithTask("Succeeded");
         await CliRun.Of(server, "run", "-e", "A=${index}", "--", "sh", "-c", "echo ${HOME}");
         await CliRun.Of(server, "run", "--", "echo ${HOME} | wc");
-        var sent = server.Lepton.Submits.Select(s => JsonDocument.Parse(s.Body).RootElement.GetProperty("run")).ToList();
+        var sent = server.Lepton.Submits.Select(s => JsonElement.Parse(s.Body).GetProperty("run")).ToList();
         Assert.Equal(("echo $${HOME}", "$${index}"), (sent[0].GetProperty("command")[2].GetString(), sent[0].GetProperty("env").GetProperty("A").GetString()));
         Assert.Equal("echo ${HOME} | wc", sent[1].GetProperty("script").GetString());
     }

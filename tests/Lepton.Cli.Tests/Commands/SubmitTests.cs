@@ -18,7 +18,7 @@ public sealed class SubmitTests
 
     private const string Id = "us-east.01AAA/0";
 
-    private static JsonElement Sent(ApiServer server) => JsonDocument.Parse(server.Lepton.Submits.Single().Body).RootElement;
+    private static JsonElement Sent(ApiServer server) => JsonElement.Parse(server.Lepton.Submits.Single().Body);
 
     private static void Put(ApiServer server, string state, int attempt = 1, int? exitCode = null)
     {
@@ -115,7 +115,7 @@ public sealed class SubmitTests
             """,
             run.Out);
         Assert.Empty(server.Lepton.Submits);
-        Assert.Equal("train", JsonDocument.Parse(server.Lepton.DryRuns.Single()).RootElement.GetProperty("name").GetString());
+        Assert.Equal("train", JsonElement.Parse(server.Lepton.DryRuns.Single()).GetProperty("name").GetString());
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class SubmitTests
         Assert.Contains("REFUSED  Task train asks too much.\nWOULD  never start: Unsatisfiable: asked 99 cpus\n", run.Out, StringComparison.Ordinal);
         Assert.EndsWith("NEXT   ask at most 4 cpus\n", run.Out, StringComparison.Ordinal);
         var json = await CliRun.Of(server, "submit", spec.Path, "--dry-run", "-o", "json");
-        Assert.Equal((3, "Never"), (json.Exit, JsonDocument.Parse(json.Out).RootElement.GetProperty("outcome").GetString()));
+        Assert.Equal((3, "Never"), (json.Exit, JsonElement.Parse(json.Out).GetProperty("outcome").GetString()));
         var yaml = await CliRun.Of(server, "submit", spec.Path, "--dry-run", "-o", "yaml");
         Assert.Contains("outcome: Never\n", yaml.Out, StringComparison.Ordinal);
         Assert.Empty(server.Lepton.Submits);

@@ -201,7 +201,7 @@ public sealed class DoctorCommandTests
     {
         await using var server = await Fleet("us-east");
         var run = await Doctor(server, "-o", "json");
-        var found = JsonDocument.Parse(run.Out).RootElement.EnumerateArray().ToList();
+        var found = JsonElement.Parse(run.Out).EnumerateArray().ToList();
         Assert.All(found, f => Assert.Contains(f.GetProperty("level").GetString(), new[] { "ok", "warn", "fail" }));
         Assert.Equal("1 region: nothing takes over when it is lost", found.Single(f => f.GetProperty("check").GetString() == "regions").GetProperty("message").GetString());
         Assert.All(found, f => Assert.Equal(f.GetProperty("level").GetString() != "ok", f.TryGetProperty("do", out _)));

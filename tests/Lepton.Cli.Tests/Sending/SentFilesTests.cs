@@ -16,7 +16,7 @@ public sealed class SentFilesTests
         """;
 
     private static string? FilesOf(string json) =>
-        JsonDocument.Parse(json).RootElement.GetProperty("files").GetProperty("uri").GetString();
+        JsonElement.Parse(json).GetProperty("files").GetProperty("uri").GetString();
 
     private static List<string> NamesIn(byte[] archive)
     {

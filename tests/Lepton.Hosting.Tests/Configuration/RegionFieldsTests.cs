@@ -73,7 +73,8 @@ public sealed class RegionFieldsTests
         var refusal = Record.Exception(() => RegionConfigurationFile.Parse(file.ToJsonString(), "file"));
 
         Assert.Equal(isValid, refusal is null);
-        Assert.Equal(isValid, JsonSchema.FromText(RegionSchema.Create().ToJsonString()).Evaluate(file).IsValid);
+        var schema = JsonSchema.FromText(RegionSchema.Create().ToJsonString(), new() { SchemaRegistry = new() });
+        Assert.Equal(isValid, schema.Evaluate(System.Text.Json.JsonElement.Parse(file.ToJsonString())).IsValid);
     }
 
     private static IEnumerable<(SettingTable Table, Setting Field)> Fields(SettingTable table) => table.Fields

@@ -35,7 +35,7 @@ internal sealed class ApiRules
         using var http = HttpLepton.NewHttpClient(new Uri(app.Urls.First()), TimeSpan.FromMinutes(4));
         var text = await http.GetStringAsync(new Uri("/openapi/v1.json", UriKind.Relative));
         await app.StopAsync();
-        return new ApiRules(JsonDocument.Parse(text).RootElement);
+        return new ApiRules(JsonElement.Parse(text));
     }
 
     /// <summary>What is wrong with a call; where nothing is, the forms of its answers.</summary>

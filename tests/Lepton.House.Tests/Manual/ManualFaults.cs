@@ -47,7 +47,7 @@ internal static class ManualFaults
             case "text": break;
             case "json":
                 fault = SpecRules.JsonFault(block.Text);
-                if (fault is null && !block.Text.Contains("apiVersion", StringComparison.Ordinal)) fault = api.UnknownField(JsonDocument.Parse(block.Text).RootElement, answers);
+                if (fault is null && !block.Text.Contains("apiVersion", StringComparison.Ordinal)) fault = api.UnknownField(JsonElement.Parse(block.Text), answers);
                 break;
             default: fault =
                 $"a block of '{block.Language}' is checked by nothing. "

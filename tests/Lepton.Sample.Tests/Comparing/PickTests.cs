@@ -22,7 +22,7 @@ public sealed class PickTests
 
         var log = Pick(scratch);
 
-        var report = JsonDocument.Parse(File.ReadAllText(scratch.Path("best", "report.json"))).RootElement;
+        var report = JsonElement.Parse(File.ReadAllText(scratch.Path("best", "report.json")));
         var candidates = report.GetProperty("candidates").EnumerateArray().ToList();
         Assert.Equal(7, candidates.Count); // six models and the mean of the best of each shard
         Assert.Equal(candidates.Min(Validation), Validation(candidates[0]));

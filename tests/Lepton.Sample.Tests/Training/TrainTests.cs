@@ -43,7 +43,7 @@ public sealed class TrainTests
 
         Assert.Contains("trial trees    50/50", log.ReplaceLineEndings("\n"));
         var curve = File.ReadLines(scratch.Path("a", "metrics.jsonl"))
-            .Select(line => System.Text.Json.JsonDocument.Parse(line).RootElement)
+            .Select(line => System.Text.Json.JsonElement.Parse(line))
             .Where(metric => metric.GetProperty("name").GetString() == "fit_rmse")
             .Select(metric => (Step: metric.GetProperty("step").GetInt32(), Value: metric.GetProperty("value").GetDouble()))
             .ToList();

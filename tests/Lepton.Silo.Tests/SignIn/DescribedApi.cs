@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Json.Schema;
@@ -13,6 +14,7 @@ internal sealed partial class DescribedApi
     private static readonly HttpClient s_http = new(new SocketsHttpHandler { UseProxy = false });
 
     private readonly EvaluationOptions _options = new() { OutputFormat = OutputFormat.List };
+    private readonly BuildOptions _build = new() { SchemaRegistry = new(), Dialect = Dialect.Draft202012 };
     private readonly Uri _server;
 
     private DescribedApi(Uri server, string text)
@@ -31,7 +33,7 @@ internal sealed partial class DescribedApi
         {
             ["$schema"] = "https://json-schema.org/draft/2020-12/schema", ["$id"] = Root, ["$defs"] = schemas,
         };
-        _options.SchemaRegistry.Register(new Uri(Root), JsonSchema.FromText(root.ToJsonString()));
+        _build.SchemaRegistry.Register(new Uri(Root), JsonSchema.FromText(root.ToJsonString(), _build));
         Operations =
         [
             .. from path in document["paths"]!.AsObject()
@@ -87,15 +89,15 @@ internal sealed partial class DescribedApi
 
     private List<string> Faults(JsonNode schema, string json)
     {
-        var result = JsonSchema.FromText(schema.ToJsonString()).Evaluate(JsonNode.Parse(json), _options);
+        var result = JsonSchema.FromText(schema.ToJsonString(), _build).Evaluate(JsonElement.Parse(json), _options);
         return result.IsValid
             ? []
             :
             [
                 "The value does not match its schema.",
-                .. from detail in result.Details
-                   from error in detail.Errors?.Values ?? []
-                   select $"{detail.InstanceLocation}: {error}",
+                .. from detail in result.Details ?? []
+                   from error in detail.Errors ?? []
+                   select $"{detail.InstanceLocation}: {error.Value}",
             ];
     }
 

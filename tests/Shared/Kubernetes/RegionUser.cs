@@ -26,7 +26,7 @@ internal sealed record RegionUser(ChartRelease Release, Uri Server, IPAddress Se
     public Task<CommandResult> Try(IEnumerable<string> arguments, string input = "")
     {
         var folder = Environment.GetEnvironmentVariable("LEPTON_TEST_PROGRAMS")
-            ?? RepositoryRoot.PathOf("src/Lepton.Cli/bin", RepositoryRoot.Configuration, "net10.0");
+            ?? RepositoryRoot.PathOf("src/Lepton.Cli/bin", RepositoryRoot.Configuration, "net11.0");
         string[] variables = [$"LEPTON_SERVER={Server}", $"LEPTON_TOKEN={Key}", $"SSL_CERT_FILE={Authority}"];
         return Release.Lab.Try(["env", .. variables, "dotnet", $"{folder}/lepton.dll", .. arguments], input);
     }

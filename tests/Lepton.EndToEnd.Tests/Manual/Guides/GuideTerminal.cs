@@ -54,7 +54,7 @@ internal sealed class GuideTerminal(GuideFleet fleet, string home) : IDisposable
         };
         using var process = Process.Start(start)!;
         var (received, waited) = (process.StandardOutput.ReadToEndAsync(), LoadAdjustedStopwatch.StartNew());
-        while (await Task.WhenAny(received, Task.Delay(TimeSpan.FromSeconds(1))) != received)
+        while (!await TaskWait.EndsWithin(received, TimeSpan.FromSeconds(1)))
         {
             if (waited.Read() < Fleet.Patience) continue;
             process.Kill(entireProcessTree: true);
