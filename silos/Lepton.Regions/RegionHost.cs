@@ -197,7 +197,17 @@ public sealed class RegionHost : IAsyncDisposable
 
     private async Task Stop()
     {
-        await _app.StopAsync(CancellationToken.None);
+        var hasEndedByItself = Stopping.IsCancellationRequested;
+        var loops = Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
+        try
+        {
+            await _app.StopAsync(CancellationToken.None);
+        }
+        catch (Exception) when (hasEndedByItself || loops.Exists(loop => loop.ExecuteTask is { IsFaulted: true }))
+        {
+            // The host throws the failure of a background service again. It has logged it, and the store must close.
+        }
+
         await _app.DisposeAsync();
     }
 

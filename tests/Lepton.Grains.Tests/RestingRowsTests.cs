@@ -46,7 +46,11 @@ public sealed class RestingRowsTests
     [Fact]
     public async Task The_keeper_learns_without_a_call_that_a_waiting_job_owes_nothing()
     {
-        await using var region = await RegionCluster.Start(new MemoryRegionStore());
+        // The host takes a service that stops before it for a failed one.
+        await using var region = await RegionCluster.Start(
+            new MemoryRegionStore(),
+            more: silo => silo.Configure<HostOptions>(
+                host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore));
         var services = region.Silos.Silos[0].ServiceProvider;
         var keeper = services.GetServices<IHostedService>().OfType<RegionKeeper>().Single();
         await keeper.StopAsync(CancellationToken.None);      // its sweeps drop notes

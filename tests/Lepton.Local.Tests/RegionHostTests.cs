@@ -51,6 +51,36 @@ public sealed class RegionHostTests : IDisposable
     }
 
     [Fact]
+    public async Task A_region_whose_background_service_has_failed_still_releases_its_store()
+    {
+        var options = new LocalOptions
+        {
+            Home = _home,
+            Regions = ["us-east"],
+            HttpPort = ReservedPorts.Next(),
+            SiloPort = ReservedPorts.Next(),
+            GatewayPort = ReservedPorts.Next(),
+            Cpus = 1,
+            Nodes = 1,
+            Once = true,
+            RunSample = false,
+            Verbose = false,
+        };
+        var plans = RegionPlan.For(options);
+        var configuration = plans[0].ToConfiguration(plans, verbose: false);
+        var failed = await RegionHost.Start(configuration, CancellationToken.None);
+        var keeper = failed.Services.GetServices<IHostedService>().Single(one => one.GetType().Name == "RegionKeeper");
+
+        // The host takes a service that stops before it for a failed one.
+        await keeper.StopAsync(CancellationToken.None);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(Timeout.Infinite, failed.Stopping));
+        await failed.DisposeAsync();
+
+        await using var again = await RegionHost.Start(configuration, CancellationToken.None);
+        Assert.False(again.Stopping.IsCancellationRequested);
+    }
+
+    [Fact]
     public async Task Second_region_on_the_same_file_is_refused_and_told_who_holds_it()
     {
         var options = new LocalOptions
