@@ -58,7 +58,7 @@ install_tools() {
   # The dashboard of Aspire receives OTLP, and has an API for the traces that it has got.
   if [[ " $* " == *" Lepton.EndToEnd.Tests "* ]] &&
     use_tools otlp "the Aspire dashboard" "" nuget_download Aspire.Dashboard.Sdk.linux-x64 13.6.5; then
-    LEPTON_TEST_OTLP_RECEIVER=$(echo "$folder"/packages/*/*/tools/Aspire.Dashboard.dll)
+    LEPTON_TEST_OTLP_RECEIVER=$(echo "$folder"/packages/*/*/tools/Aspire.Dashboard)
     export LEPTON_TEST_OTLP_RECEIVER
   fi
   # Gradio imports pytz without depending on it, and pandas 3 no longer brings it.

@@ -29,9 +29,9 @@ public sealed class TraceTests
         await using var receiver = await ServerProcess.Start(
             fleet.NewFolder(),
             ports + 1,
-            "env", $"ASPNETCORE_URLS={api}", $"ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL={otlp}", "DOTNET_ROLL_FORWARD=Major",
+            "env", $"ASPNETCORE_URLS={api}", $"ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL={otlp}",
             "ASPIRE_DASHBOARD_UNSECURED_ALLOW_ANONYMOUS=true", "ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true",
-            "Dashboard__Api__Enabled=true", "dotnet", s_receiver!);
+            "Dashboard__Api__Enabled=true", s_receiver!);
         fleet.StartSilo("us-east", ("OTEL_EXPORTER_OTLP_ENDPOINT", otlp));
         fleet.StartSilo("eu-west", ("OTEL_EXPORTER_OTLP_ENDPOINT", otlp));
         fleet.StartAgent("eu-west");
