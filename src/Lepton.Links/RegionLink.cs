@@ -166,10 +166,10 @@ public sealed class RegionLink : IAsyncDisposable
     private string Words(Exception failure) => failure switch
     {
         OperationCanceledException => $"{_address} does not answer.",
-        { InnerException: IdentityRefusedException removed } => removed.Whole,
-        { InnerException.Message: var why } when why.EndsWith(": NotTimeValid", StringComparison.Ordinal) =>
+        _ when failure.GetBaseException() is IdentityRefusedException removed => removed.Whole,
+        _ when failure.GetBaseException().Message.EndsWith(": NotTimeValid", StringComparison.Ordinal) =>
             $"The certificate of {_address} has expired, or the clock of this machine is wrong.",
-        { InnerException: System.Security.Authentication.AuthenticationException refused } => $"{_address} is not the region that this machine belongs to: {refused.Message.TrimEnd('.')}.",
+        { InnerException: System.Security.Authentication.AuthenticationException refused } => $"{_address} is not the region that this machine belongs to: {refused.GetBaseException().Message.TrimEnd('.')}.",
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => $"{_address} cannot be reached: {failure.Message.TrimEnd('.')}.",
         _ =>
             $"{_address} has cut the connection: {failure.Message.TrimEnd('.')}. "

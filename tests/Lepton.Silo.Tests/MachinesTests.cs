@@ -299,7 +299,7 @@ public sealed class MachinesTests : IAsyncLifetime
         using (shunning)
         {
             var refused = await Assert.ThrowsAsync<HttpRequestException>(() => shunning.GetAsync("api/v1/jobs", Cancel));
-            Assert.Contains("us-east was removed", refused.InnerException?.Message, StringComparison.Ordinal);
+            Assert.Contains("us-east was removed", refused.GetBaseException().Message, StringComparison.Ordinal);
         }
     }
 

@@ -118,7 +118,8 @@ internal sealed class GatewayWay(KnownGateways gateways, string? key, GatewayTls
         {
             throw LeptonException.Of(
                 ProblemCodes.ServerUnreachable,
-                $"What answers at {address} does not prove to be region {tls?.Region}: {stranger.Message}",
+                $"What answers at {address} does not prove to be region {tls?.Region}: "
+                + stranger.GetBaseException().Message,
                 "Give the client the authority.pem of the first region, and the privateAddress of this one.",
                 inner: stranger);
         }

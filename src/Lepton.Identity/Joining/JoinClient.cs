@@ -143,7 +143,9 @@ public static class JoinClient
         }
         catch (Exception e) when (e is HttpRequestException or IOException or JsonException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            var why = e.InnerException is System.Security.Authentication.AuthenticationException refused ? refused.Message : e.Message;
+            var why = e.InnerException is System.Security.Authentication.AuthenticationException refused
+                ? refused.GetBaseException().Message
+                : e.Message;
             throw new IOException($"{address} gives no answer: {why.TrimEnd('.')}.", e);
         }
     }
