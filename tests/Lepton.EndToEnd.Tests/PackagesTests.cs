@@ -137,6 +137,7 @@ public sealed class PackagesTests : IDisposable
         }
     }
 
+    /// <summary>The app targets .NET 10, as those of earlier releases do, and runs on the SDK's runtime.</summary>
     private async Task<string> NewProject(string name, string sdk, params (string Id, string Version)[] packages)
     {
         var folder = _folder.CreateSubdirectory(name).FullName;
@@ -146,6 +147,8 @@ public sealed class PackagesTests : IDisposable
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
+                <RollForward>Major</RollForward>
+                <UseAppHost>false</UseAppHost>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
