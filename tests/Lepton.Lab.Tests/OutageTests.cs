@@ -30,7 +30,9 @@ public abstract class OutageTests(MachineLab lab, int version) : MachineTest(lab
         await Node.Run("systemctl stop 'lepton-tasks-*.scope'");
         await Node.Until("ls /sys/fs/cgroup/system.slice/lepton-tasks-*.scope/lepton-attempts");
 
-        Assert.Contains(".scope/lepton-attempts/", await (await Begin()).Exec("cat /proc/self/cgroup"));
+        var job = await Begin();
+        Assert.Contains(".scope/lepton-attempts/", await job.Exec("cat /proc/self/cgroup"));
+        Assert.Equal($"{128 << 20}", await job.Exec("cat /sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/memory.max"));
     }
 
     [Fact]

@@ -68,7 +68,7 @@ internal sealed record CgroupTree
         var wanted = tree.LimitsThreads ? "+cpu +memory +pids" : "+cpu +memory";
         new AttemptCgroup(group).MoveTo(new(Directory.CreateDirectory(Path.Combine(group, leafName)).FullName));
         File.WriteAllText(Path.Combine(group, "cgroup.subtree_control"), wanted);
-        Directory.CreateDirectory(tree._attempts);
+        CreateReadable(tree._attempts);
         File.WriteAllText(Path.Combine(tree._attempts, "cgroup.subtree_control"), wanted);
         return tree;
     }
@@ -104,10 +104,7 @@ internal sealed record CgroupTree
     {
         var group = Of(attempt);
         if (!Directory.Exists(_attempts)) throw new IOException($"{_attempts} is gone");
-        Directory.CreateDirectory(group.Path);
-
-        // Runtimes read their own limits, also where they run as another user and the agent creates files privately.
-        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(group.Path, File.GetUnixFileMode(_attempts));
+        CreateReadable(group.Path);
         Set(group, "memory.max", limits.MemoryBytes.ToString(CultureInfo.InvariantCulture));
         Set(group, "cpu.max", string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1000, limits.MilliCpu * PeriodMicroseconds / 1000)} {PeriodMicroseconds}"));
         Set(group, "memory.oom.group", "1");
@@ -115,6 +112,13 @@ internal sealed record CgroupTree
         // Memory and swap are limited apart, and swap is not limited by itself: the file is there where the kernel counts swap.
         if (File.Exists(Path.Combine(group.Path, "memory.swap.max"))) Set(group, "memory.swap.max", "0");
         return group;
+    }
+
+    /// <summary>Runtimes read their own limits, also as another user while the agent creates files privately.</summary>
+    private static void CreateReadable(string group)
+    {
+        Directory.CreateDirectory(group);
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(group, (UnixFileMode)0b111_101_101);
     }
 
     private static void Set(AttemptCgroup group, string file, string value)

@@ -110,6 +110,22 @@ public sealed class CgroupTreeTests
         Directory.Delete(root, recursive: true);
     }
 
+    [Fact]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public void Other_users_can_read_their_limits_although_the_agent_creates_files_privately()
+    {
+        var root = Directory.CreateTempSubdirectory("lepton-cgroup-").FullName;
+        var attempts = Path.Combine(root, "cgroup/system.slice/lepton.service/lepton-attempts");
+        Directory.CreateDirectory(attempts, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var attempt = new AttemptId(new TaskId(new JobId(new RegionId("r"), "j"), 0), 1);
+
+        var group = Tree(root).Make(attempt, new Capacity(1000, 64L << 20));
+
+        Assert.All([attempts, group.Path], path =>
+            Assert.True(File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead | UnixFileMode.OtherExecute)));
+        Directory.Delete(root, recursive: true);
+    }
+
     private static CgroupTree Tree(string folder) => Tree(folder, "cpuset cpu io memory pids\n");
 
     private static CgroupTree Tree(string folder, string controllers)
