@@ -23,6 +23,23 @@ internal static class AnyAddress
         return new NetworkStream(socket, ownsSocket: true);
     }
 
+    /// <summary>Connects with a time limit that leaves out the TLS handshake, unlike that of the handler.</summary>
+    /// <exception cref="SocketException">No address has answered in time.</exception>
+    public static async ValueTask<Stream> ConnectWithin(
+        TimeSpan limit, SocketsHttpConnectionContext context, CancellationToken cancel)
+    {
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limited.CancelAfter(limit);
+        try
+        {
+            return await Connect(context, limited.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
+
     /// <summary>The first that opens; the others are given up.</summary>
     /// <exception cref="SocketException">None does: what the last one said.</exception>
     internal static async Task<Socket> First(

@@ -18,6 +18,7 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     /// <summary>How long an upload may take.</summary>
     public static readonly TimeSpan UploadTimeout = TimeSpan.FromHours(1);
 
+    /// <summary>This limit is for TCP alone. TLS needs CPU time, so it may take as long as an answer.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Retrying _wire = new(http, time ?? TimeProvider.System);
@@ -88,8 +89,8 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     public static HttpClient NewHttpClient(Uri server, TimeSpan? timeout = null) =>
         new(new SocketsHttpHandler
         {
-            ConnectTimeout = ConnectTimeout,
-            ConnectCallback = AnyAddress.Connect,
+            ConnectTimeout = DefaultTimeout,
+            ConnectCallback = (context, cancel) => AnyAddress.ConnectWithin(ConnectTimeout, context, cancel),
             SslOptions = TrustedAuthorities.OfThisProcess(),
             UseProxy = !server.IsLoopback,
             AllowAutoRedirect = false,

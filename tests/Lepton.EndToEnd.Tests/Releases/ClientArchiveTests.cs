@@ -94,15 +94,11 @@ public sealed class ClientArchiveTests : IAsyncLifetime
         Assert.Contains("as ada", await Lepton(login, region.PathOf("data/identity/authority.pem")));
     }
 
-    /// <summary>A call that times out is repeated, because TLS under Wine takes long on a busy machine.</summary>
     private Task<string> Lepton(string arguments, string authority = "", int exit = 0) => _machine.Run(
         $"""
         {Windows}
         export SSL_CERT_FILE='{authority}'
-        cd My*
-        while said=$({Wine} ../client/*/lepton.exe </dev/null {arguments} 2>&1) && code=0 || code=$?
-          printf %s "$said" | grep -q 'did not answer within'
-        do :; done
+        cd My*; said=$({Wine} ../client/*/lepton.exe </dev/null {arguments} 2>&1) && code=0 || code=$?
         printf '%s\n' "$said"; exit $code
         """,
         exit);
