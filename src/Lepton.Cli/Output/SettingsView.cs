@@ -48,7 +48,7 @@ internal static class SettingsView
         var changed = all.Select(same => same.Key.Field.Split('.', '[')[0]).ToHashSet();
         foreach (var section in change.Sections.Where(path => !changed.Contains(path.Split('.')[^1])))
         {
-            grid.Add(section, "-", "-", "none");
+            grid.Add(section, "-", "-", "none; only the fleet's file differs");
         }
 
         return grid;

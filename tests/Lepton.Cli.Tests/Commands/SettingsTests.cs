@@ -34,6 +34,17 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public async Task A_section_that_changes_in_no_region_says_why_it_is_listed()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.FleetChange = new() { File = "", Differs = true, Sections = ["signIn"], Regions = [s_east] };
+
+        var run = await CliRun.Of(["--server", $"{server.Address}", "settings", "diff", "-"], "signIn: {}");
+
+        Assert.Matches("signIn +- +- +none; only the fleet's file differs", run.Out);
+    }
+
+    [Fact]
     public async Task Show_prints_nothing_but_the_file_and_status_fails_for_a_region_that_is_behind()
     {
         await using var server = await ApiServer.Start();
