@@ -23,7 +23,8 @@ internal static class Grids
         {
             var (name, age) = (Words.WholeName(t), Words.Span(now - t.SubmittedAt));
             var state = t.StoppedEarly == true ? Words.StoppedEarly : t.State;
-            string?[] cells = [t.Id, name, state, t.Region, NodeName(t.Node), Words.Asked(t.Demand), age, t.Reason];
+            var node = t.State == "Pending" ? null : NodeName(t.Node);
+            string?[] cells = [t.Id, name, state, t.Region, node, Words.Asked(t.Demand), age, t.Reason];
             if (wide) cells = [.. cells, $"{t.Attempt}", Ran(t.StartedAt, t.EndedAt, now), $"{t.ExitCode}", DeviceGrid.Computing(t.Devices), t.Evidence ?? t.Message];
             grid.Add(cells);
         }

@@ -73,6 +73,8 @@ internal static class JobWait
 
     public static string Progress(TaskSummary task)
     {
+        // The node and the exit code of a pending task are those of an earlier attempt.
+        if (task.State == "Pending") task = task with { Node = null, ExitCode = null };
         var where = task.Node is { } node ? $" on {node}" : "";
         var why = task.Reason is { } reason ? $": {reason}{(task.Evidence is { } e ? $", {e}" : "")}" : "";
         var exit = task is { ExitCode: { } code and not 0, StoppedEarly: null } ? $" with exit code {code}" : "";

@@ -91,6 +91,20 @@ public sealed class OneTaskTests
     }
 
     [Fact]
+    public async Task A_task_that_waits_again_is_on_no_node()
+    {
+        await using var server = await With("Pending", 1);
+        server.Lepton.Tasks[0] =
+            server.Lepton.Tasks[0] with { Node = "us-east/n01", ExitCode = 143, Reason = "InsufficientCapacity" };
+
+        var (status, list) = (await CliRun.Of(server, "status", Id), await CliRun.Of(server, "tasks"));
+
+        Assert.StartsWith($"{Id} Pending: InsufficientCapacity", status.Out, StringComparison.Ordinal);
+        Assert.Contains("us-east/n01  2026", status.Out, StringComparison.Ordinal);
+        Assert.Matches("Pending +us-east +- ", list.Out);
+    }
+
+    [Fact]
     public async Task Shows_attempts_metrics_and_artifacts()
     {
         await using var server = await With("Failed", 2);

@@ -24,7 +24,7 @@ import { lifeOf, Timeline } from "../parts/Timeline";
 import { useNow } from "../parts/useNow";
 import { Why } from "../parts/Why";
 import { bytes, clock, computing, demand, duration, sentence, since } from "../parts/words";
-import { endOf, wholeName } from "../parts/taskWords";
+import { endOf, nodeOf, wholeName } from "../parts/taskWords";
 import { CurvesAndLog, useSeries } from "../training/CurvesAndLog";
 import { Incidents, incidentsOf } from "../training/Incidents";
 import { Interruptions } from "../training/Interruptions";
@@ -218,6 +218,7 @@ function Attempts({ task, now }: { task: TaskDetail; now: number }) {
 
 function About({ task }: { task: TaskDetail }) {
   const used = task.attempts.at(-1)?.usage;
+  const node = nodeOf(task);
   return (
     <Panel title="Details" extra={<Command line={`lepton status ${task.id}`} />}>
       <Facts
@@ -227,7 +228,7 @@ function About({ task }: { task: TaskDetail }) {
           Parameters: task.parameters && <Labels of={task.parameters} />,
           Request: demand(task.demand),
           Devices: task.devices && computing(task.devices),
-          Node: task.node && <Link href={`/topology?node=${encodeURIComponent(task.node)}`}>{task.node}</Link>,
+          Node: node && <Link href={`/topology?node=${encodeURIComponent(node)}`}>{node}</Link>,
           "Device utilisation": used?.busySeconds !== undefined && used.deviceSeconds > 0 && (
             <Meter part={used.busySeconds} of={used.deviceSeconds} />
           ),

@@ -7,7 +7,7 @@ import { TaskState } from "./StateChip";
 import type { Column } from "./Table";
 import { useNow } from "./useNow";
 import { brief, demand, figure, plain, shortId, since } from "./words";
-import { nonFinite, wholeName } from "./taskWords";
+import { nodeOf, nonFinite, wholeName } from "./taskWords";
 
 export const isOver = (state: string) =>
   ["Succeeded", "Failed", "Cancelled", "Preempted", "TimedOut", "Rejected", "Superseded"].includes(state);
@@ -37,7 +37,7 @@ export function TaskCells({ task, tick, inJob }: { task: Task; tick: ReactNode; 
       <td>
         <TaskState task={task} /> {task.lastHeardAt && !isOver(task.state) && <LastHeard at={task.lastHeardAt} />}
       </td>
-      <td>{task.node ?? task.region ?? ""}</td>
+      <td>{nodeOf(task) ?? task.region ?? ""}</td>
       {inJob ? (
         <td className="middling" title={parameters(task)}>
           {parameters(task, brief)}

@@ -7,6 +7,9 @@ type Named = Pick<Task, "name" | "nameInJob">;
 export const wholeName = ({ name, nameInJob }: Named) =>
   nameInJob ? `${name.split("/")[0]}/${nameInJob}` : taskName(name);
 
+/** The node that has the task or had it at its end. A pending task names only that of an earlier attempt. */
+export const nodeOf = (task: Pick<Task, "state" | "node">) => (task.state === "Pending" ? undefined : task.node);
+
 /** The metrics of a task that ended as NaN or Infinity, each with its value. */
 export const nonFinite = (task: Pick<Task, "nonFiniteMetrics">) =>
   Object.entries(task.nonFiniteMetrics ?? {}).map(([name, value]) => `${name} ${value}`);
