@@ -26,6 +26,9 @@ internal sealed class TcpBalancer : IAsyncDisposable
 
     public EndPoint Address => _listener.LocalEndpoint;
 
+    /// <summary>May change the bytes of each read, in both directions, before they are passed on.</summary>
+    public Action<Span<byte>>? Edit { get; init; }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -79,11 +82,16 @@ internal sealed class TcpBalancer : IAsyncDisposable
         }
     }
 
-    private static async Task Copy(TcpClient from, TcpClient to, CancellationToken cancel)
+    private async Task Copy(TcpClient from, TcpClient to, CancellationToken cancel)
     {
         try
         {
-            await from.GetStream().CopyToAsync(to.GetStream(), cancel);
+            var buffer = new byte[64 << 10];
+            while (await from.GetStream().ReadAsync(buffer, cancel) is > 0 and var count)
+            {
+                Edit?.Invoke(buffer.AsSpan(0, count));
+                await to.GetStream().WriteAsync(buffer.AsMemory(0, count), cancel);
+            }
         }
         catch (Exception over) when (over is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {

@@ -1,3 +1,4 @@
+using System.Text;
 using Lepton.Client;
 using Lepton.Tests.Shared;
 
@@ -18,13 +19,24 @@ public sealed class GuideFleet : IAsyncDisposable
     };
 
     private readonly Lazy<Task> _started;
+    private readonly TcpBalancer _front;
     private TestBucket? _bucket;
 
-    public GuideFleet() => _started = new Lazy<Task>(Start);
+    public GuideFleet()
+    {
+        _started = new Lazy<Task>(Start);
+        _front = new TcpBalancer(ReservedPorts.Next(), () => [Server.Port]) { Edit = EditHeaders };
+    }
 
     internal ILepton Client => _fleet.Client(East);
 
     internal Uri Server => _fleet.Server(East);
+
+    /// <summary>
+    /// The server, at an address where it names no other region. A client that knew one would go there when a busy
+    /// machine stalls the silo for 5 s, and print something else.
+    /// </summary>
+    internal Uri WithoutFailover => new($"http://{_front.Address}");
 
     internal string Gateway => _fleet.GatewayOf(East);
 
@@ -43,8 +55,22 @@ public sealed class GuideFleet : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _front.DisposeAsync();
         await _fleet.DisposeAsync();
         if (_bucket is not null) await _bucket.DisposeAsync();
+    }
+
+    /// <summary>The server answers only under its own port. All reserved ports have five digits.</summary>
+    private void EditHeaders(Span<byte> bytes)
+    {
+        Overwrite(bytes, $"\r\nHost: {_front.Address}\r\n", $"\r\nHost: {Server.Authority}\r\n");
+        Overwrite(bytes, $"\r\n{LeptonHeaders.OtherRegions}:", "\r\nHidden");
+
+        static void Overwrite(Span<byte> bytes, string text, string with)
+        {
+            if (bytes.IndexOf(Encoding.ASCII.GetBytes(text)) is >= 0 and var at)
+                Encoding.ASCII.GetBytes(with, bytes[at..]);
+        }
     }
 
     private static async Task<bool> EndAllWork(ILepton lepton)

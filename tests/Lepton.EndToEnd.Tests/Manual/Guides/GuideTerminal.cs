@@ -17,7 +17,8 @@ internal sealed class GuideTerminal(GuideFleet fleet, string home) : IDisposable
     private readonly int _appPort = ReservedPorts.Next();
     private Process? _app;
 
-    private (int Shown, int Real)[] Ports => [(8080, fleet.Server.Port), (9100, fleet.WebhookPort), (5000, _appPort)];
+    private (int Shown, int Real)[] Ports =>
+        [(8080, fleet.Server.Port), (8080, fleet.WithoutFailover.Port), (9100, fleet.WebhookPort), (5000, _appPort)];
 
     /// <summary>Saves the page's files, and starts the example app that it names.</summary>
     public async Task Prepare(GuidePage page)
@@ -27,7 +28,7 @@ internal sealed class GuideTerminal(GuideFleet fleet, string home) : IDisposable
         if (page.Text.Contains("dotnet run --project infra/examples/training", StringComparison.Ordinal))
             await StartApp(Programs.Training, "--Lepton:Gateway", fleet.Gateway);
         if (page.Text.Contains("dotnet run --project infra/examples/scoring", StringComparison.Ordinal))
-            await StartApp(Programs.Scoring, "--lepton", $"{fleet.Server}");
+            await StartApp(Programs.Scoring, "--lepton", $"{fleet.WithoutFailover}");
     }
 
     /// <summary>Runs a command, and returns what is then on the screen. Its variables stay for the next one.</summary>
@@ -49,7 +50,7 @@ internal sealed class GuideTerminal(GuideFleet fleet, string home) : IDisposable
             Environment =
             {
                 ["SHELL"] = "/bin/bash", ["TERM"] = "xterm", ["NO_COLOR"] = "1", ["TZ"] = "UTC", ["no_proxy"] = "*",
-                ["LEPTON_SERVER"] = $"{fleet.Server}", ["XDG_CONFIG_HOME"] = home, ["XDG_STATE_HOME"] = home,
+                ["LEPTON_SERVER"] = $"{fleet.WithoutFailover}", ["XDG_CONFIG_HOME"] = home, ["XDG_STATE_HOME"] = home,
             },
         };
         using var process = Process.Start(start)!;
