@@ -42,8 +42,14 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         var (go, seen) = (Path.Combine(region.Home, "go"), Path.Combine(region.Home, "seen"));
         var job = (await first.SubmitAsync(Waiting("runs-on", seen, go), new SubmitOptions())).Job;
         await region.Eventually("the task to run", 0, _ => Task.FromResult(File.Exists(seen)));
-        var person = Person(region, "wait", job);
         var admin = await first.CreateKeyAsync(new NewApiKey { Name = "app", Role = AccessRoles.Admin });
+        // A client goes to the other region if a silo stalls, so that region must know its key.
+        await Fleet.Eventually(
+            "the other region to know the key",
+            new HttpLepton(region.NeighbourServer!, admin.Token),
+            async c => (await c.GetJobAsync(job)).Name == "runs-on",
+            () => region.Output);
+        var person = Person(region, admin.Token, "wait", job);
         await using var app = region.App(1, admin.Token);
         await Fleet.Eventually(
             "an app to come in", app, async c => (await c.GetJobAsync(job)).Name == "runs-on", () => region.Output);
@@ -89,8 +95,7 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
             new HttpLepton(west, key.Token),
             async c => (await c.GetTaskAsync(job)).State == "Running",
             () => region.Output);
-        using var session = new OpenCommand(west, ["exec", job, "sh", "-c", "echo in; sleep 600"], key: key.Token);
-        Assert.Equal("in", await session.Line());
+        using var session = await OpenSession(west, job, key.Token);
 
         await east.RevokeKeyAsync(key.Key.Id);
 
@@ -98,12 +103,32 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         Assert.Contains("The connection broke", session.Errors, StringComparison.Ordinal);
     }
 
+    /// <summary>A region refuses a session while the job's own region stalls, and a user then tries again.</summary>
+    private static async Task<OpenCommand> OpenSession(Uri server, string job, string key)
+    {
+        var waited = Local.Sample.LoadAdjustedStopwatch.StartNew();
+        while (true)
+        {
+            var session = new OpenCommand(server, ["exec", job, "sh", "-c", "echo in; sleep 600"], key: key);
+            try
+            {
+                Assert.Equal("in", await session.Line());
+                return session;
+            }
+            catch (EndOfStreamException refused)
+                when (refused.Message.Contains("does not say which team") && waited.Read() < Fleet.Patience)
+            {
+                session.Dispose();
+            }
+        }
+    }
+
     /// <summary><c>lepton</c> at the https address, as on another machine: with a key, and the authority's certificate.</summary>
-    private Process Person(SeveralSilos region, params string[] words)
+    private Process Person(SeveralSilos region, string key, params string[] words)
     {
         var start = new ProcessStartInfo("dotnet", [Programs.Cli, "--server", $"https://127.0.0.1:{_front}", .. words]) { RedirectStandardError = true, RedirectStandardOutput = true };
         start.Environment["SSL_CERT_FILE"] = Path.Combine(region.Home, "data", "identity", "authority.pem");
-        start.Environment["LEPTON_TOKEN"] = region.KeyOf("data");
+        start.Environment["LEPTON_TOKEN"] = key;
         var line = Process.Start(start)!;
         _lines.Add(line);
         return line;
