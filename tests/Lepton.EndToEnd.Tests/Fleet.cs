@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A local fleet as a person starts it: its own process, its own home folder, its own ports.</summary>
-internal sealed class Fleet : IAsyncDisposable
+internal sealed class Fleet : IFleet, IAsyncDisposable
 {
     /// <summary>How long anything on a loaded two-core machine may take before a test names it as missing.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);

@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Three Lepton.Silo processes with a file each, and an agent for each: a deployment as an operator makes it, on one machine.</summary>
-internal sealed class SiloFleet : IAsyncDisposable
+internal sealed class SiloFleet : IFleet, IAsyncDisposable
 {
     public static readonly string[] Regions = ["us-east", "eu-west", "ap-south"];
 
@@ -57,6 +57,12 @@ internal sealed class SiloFleet : IAsyncDisposable
 
     public Uri Server(string region) => new($"http://127.0.0.1:{Http(region)}");
 
+    Uri IFleet.Server => Server(_members[0]);
+
+    ILepton IFleet.Client() => Client(_members[0]);
+
+    Task IFleet.Eventually(string what, Func<ILepton, Task<bool>> holds) => Eventually(what, _members[0], holds);
+
     public string GatewayOf(string region) => $"127.0.0.1:{Gateway(region)}";
 
     public string FileOf(string region) => Path.Combine(Home, $"{region}.yaml");
@@ -105,10 +111,10 @@ internal sealed class SiloFleet : IAsyncDisposable
         _silos.Remove(region);
     }
 
-    /// <summary>The agent that was started last is gone at once. Its keeper and tasks stay.</summary>
-    public async Task KillAgent(string region)
+    /// <summary>The agent of this node is gone at once. Its keeper and tasks stay.</summary>
+    public async Task KillAgent(string region, string name = "n01")
     {
-        using var agent = _agentsOf[region][^1];
+        using var agent = _agentsOf[region].Last(process => process.StartInfo.ArgumentList.Contains(name));
         Programs.Signal(agent.Id, Programs.SigKill);
         await Exit(agent);
         _agents.Remove(agent);

@@ -3,11 +3,11 @@ using System.Diagnostics;
 namespace Lepton.EndToEnd.Tests.Answers;
 
 /// <summary>A folder in which somebody writes specs and types commands against a fleet.</summary>
-internal sealed class Desk(Fleet fleet) : IDisposable
+internal sealed class Desk(IFleet fleet) : IDisposable
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("lepton-e2e-answers-").FullName;
 
-    public Fleet Fleet => fleet;
+    public IFleet Fleet => fleet;
 
     public string In(string name) => Path.Combine(Folder, name);
 

@@ -5,7 +5,7 @@ using Lepton.EndToEnd.Tests.Answers;
 namespace Lepton.EndToEnd.Tests.Serving;
 
 /// <summary>Somebody who runs a small Python server as a service, and its callers.</summary>
-internal sealed class ServiceDesk(Fleet fleet, string name) : IDisposable
+internal sealed class ServiceDesk(IFleet fleet, string name) : IDisposable
 {
     /// <summary>It says its version, region and process. /hold answers when a file is there.</summary>
     private const string Server = """

@@ -92,9 +92,15 @@ public sealed class ServiceTests(SharedFleet shared)
     [Fact]
     public async Task Replicas_take_GPUs_from_batch_work_keep_them_through_an_update_and_leave_a_drained_node()
     {
-        await using var fleet = new Fleet();
-        fleet.StartUp("--regions", "us-east", "--nodes", "2", "--cpus", "4", "--emulated", "--gpus", "1xH100");
-        await fleet.Eventually("two nodes", async c =>
+        // The lease of this fleet outlasts the restart of an agent, also on a busy machine.
+        const string Region = "us-east";
+        await using var fleet = new SiloFleet(Region)
+        {
+            NodeSize = ["--cpus", "4", "--memory", "1GiB", "--devices", "emulated:1xH100"],
+        };
+        fleet.StartSilo(Region);
+        foreach (var node in (string[])["n01", "n02"]) fleet.StartAgent(Region, node, []);
+        await fleet.Eventually("two nodes", Region, async c =>
             (await c.ListNodesAsync(new NodeFilter())).Items.Count(n => n.State == "Ready") == 2);
         using var service = new ServiceDesk(fleet, "chat");
         const string gpu = "{gpus: 1, cpus: 0.1, memory: 64MiB}";
@@ -112,7 +118,7 @@ public sealed class ServiceTests(SharedFleet shared)
             await Running(1);
             await service.Until("one replica", s => s.Regions[0].Replicas is [_]);
             var node = (await service.Status()).Regions[0].Replicas!.Value[0].Node!;
-            await fleet.Client().HoldNodeAsync(node, NodeAction.Drain);
+            await fleet.Client(Region).HoldNodeAsync(node, NodeAction.Drain);
             await service.Until(
                 "the other node", s => s.Regions[0].Replicas is [{ State: "Ready" } one] && one.Node != node);
         }));
@@ -120,16 +126,15 @@ public sealed class ServiceTests(SharedFleet shared)
         // The next agent adopts the replica, which is the same process afterwards.
         var before = await service.Call();
         var name = (await service.Status()).Regions[0].Replicas!.Value[0].Node!.Split('/')[1];
-        Programs.Signal(Programs.OfHome(fleet.Home).Single(pid => Programs.CommandLine(pid) is var line
-            && line.Contains("Lepton.Agent.dll") && line.Contains($"--name {name} ") && !line.StartsWith("/bin/sh")),
-            Programs.SigKill);
-        await fleet.Eventually("the replica to answer again", async _ => await service.Call() == before);
+        await fleet.KillAgent(Region, name);
+        fleet.StartAgent(Region, name, []);
+        await fleet.Eventually("the replica to answer again", Region, async _ => await service.Call() == before);
 
-        Task Running(int count) => fleet.Eventually($"{count} tasks", async client =>
+        Task Running(int count) => fleet.Eventually($"{count} tasks", Region, async client =>
             (await client.ListTasksAsync(new TaskFilter { Job = batch })).Items
                 .Count(t => t.State == "Running") == count);
 
         async Task<int> Attempts() =>
-            (await fleet.Client().ListTasksAsync(new TaskFilter { Job = batch })).Items.Sum(task => task.Attempt);
+            (await fleet.Client(Region).ListTasksAsync(new TaskFilter { Job = batch })).Items.Sum(t => t.Attempt);
     }
 }
