@@ -28,7 +28,7 @@ while [ $# != 0 ]; do
 done
 [ -n "$image" ] || usage
 [[ $image =~ ^(localhost|[^/]*[.:][^/]*)/([a-z0-9._/-]+):([A-Za-z0-9._-]+)$ ]] ||
-  refuse "'$image' lacks a registry, a name in lower case or a tag. Write it as in registry.example/lepton:0.6.0."
+  refuse "'$image' lacks a registry, a name in lower case or a tag. Write it as in registry.example/lepton:0.7.0."
 registry=${BASH_REMATCH[1]} name=${BASH_REMATCH[2]} tag=${BASH_REMATCH[3]}
 command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 11 SDK."
 command -v gcc >/dev/null || refuse "gcc is not on the PATH. It links the guard of pods."

@@ -152,6 +152,6 @@ public sealed class UsageTests
     {
         var run = await CliRun.Of("version", "--client");
         Assert.Equal(0, run.Exit);
-        Assert.StartsWith("0.6.0", run.Out, StringComparison.Ordinal);
+        Assert.StartsWith("0.7.0", run.Out, StringComparison.Ordinal);
     }
 }

@@ -5,8 +5,8 @@ namespace Lepton.Tests.Shared;
 /// <summary>The programs of the last release. The first use builds them from the git history into a cache.</summary>
 internal static class LastRelease
 {
-    public const string Version = "0.5.0";
-    public const string Commit = "1d10d91d";
+    public const string Version = "0.6.0";
+    public const string Commit = "0d1e07de";
 
     /// <summary>Returns the folder of its <c>lepton.dll</c>.</summary>
     public static async Task<string> Folder() =>

@@ -1,3 +1,3 @@
 """The version, which is that of the other packages of Lepton."""
 
-VERSION = "0.6.0"
+VERSION = "0.7.0"

@@ -218,7 +218,7 @@ public sealed class OneTaskTests
         await using var server = await ApiServer.Start();
         var run = await CliRun.Of(server, "version");
         Assert.Equal(0, run.Exit);
-        Assert.StartsWith("client  0.6.0", run.Lines[0], StringComparison.Ordinal);
+        Assert.StartsWith("client  0.7.0", run.Lines[0], StringComparison.Ordinal);
         Assert.StartsWith("server  0.1.0  api v1  region us-east", run.Lines[1], StringComparison.Ordinal);
     }
 }

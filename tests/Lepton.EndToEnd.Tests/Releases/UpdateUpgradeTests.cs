@@ -1,5 +1,4 @@
 using Lepton.Client;
-using Lepton.Client.Wire;
 using Lepton.Tests.Shared;
 using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 
@@ -14,7 +13,7 @@ public sealed class UpdateUpgradeTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _fleet?.DisposeAsync() ?? default;
 
     [Fact]
-    public async Task What_the_older_region_cannot_do_names_it_and_the_rest_works()
+    public async Task They_reach_the_jobs_guests_and_buddies_of_the_older_region()
     {
         var fleet = _fleet = new MixedFleet(await LastRelease.Folder(), hasHttps: false);
         await fleet.Start();
@@ -24,15 +23,11 @@ public sealed class UpdateUpgradeTests : IAsyncDisposable
         var (held, buddy) = (await Submit(East, "held", "region"), await Submit(East, "buddy", "buddy"));
         var older = await Submit(West, "older", "region");
 
-        await Refuses(c => c.UpdateJobAsync(older, new() { Priority = 1 }));
-        await Refuses(c => c.HoldJobAsync(buddy));
-        await Refuses(c => c.SetQueueStateAsync("default", QueueAction.Hold));
+        await fleet.Ask(East, c => c.UpdateJobAsync(older, new() { Priority = 49 }));
         await fleet.Ask(East, c => c.HoldJobAsync(held));
         await fleet.Ask(East, c => c.UpdateJobAsync(buddy, new() { Priority = 7 }));
-        var raise = 50;
-        await fleet.Eventually("a note that names the host", East, async c =>
-            (await c.UpdateJobAsync(running, new() { Priority = 51 + (++raise % 2) })).Notes is [var note]
-            && note.Contains($"in {West} keep their priority", StringComparison.Ordinal));
+        Assert.Empty((await fleet.Ask(East, c => c.UpdateJobAsync(running, new() { Priority = 52 }))).Notes ?? []);
+        Assert.Equal(49, (await fleet.Ask(West, c => c.GetJobAsync(older))).Priority);
 
         // The held job is older, and would start first.
         await End(running, "running");
@@ -72,10 +67,4 @@ public sealed class UpdateUpgradeTests : IAsyncDisposable
         await File.WriteAllTextAsync(_fleet.Folder.PathOf(name), "");
         await _fleet.Eventually($"{job} to end", West, async c => (await c.GetJobAsync(job)).State == "Succeeded");
     }
-
-    private Task Refuses(Func<ILepton, Task> call) => _fleet.Eventually("a refusal", East, async client =>
-    {
-        var refusal = await Assert.ThrowsAsync<LeptonException>(() => call(client));
-        return refusal.Code == ProblemCodes.Conflict && refusal.Problem.Hint == $"Upgrade the silo of {West}.";
-    });
 }

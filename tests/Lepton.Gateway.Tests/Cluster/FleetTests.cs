@@ -100,6 +100,6 @@ public sealed class FleetTests
     {
         var version = await _fleet.Client().GetVersionAsync();
         Assert.Equal(("us-east", "v1"), (version.Region, version.Api));
-        Assert.StartsWith("0.6.0", version.Version, StringComparison.Ordinal);
+        Assert.StartsWith("0.7.0", version.Version, StringComparison.Ordinal);
     }
 }

@@ -31,6 +31,35 @@ internal sealed class ReleasedRows(List<Row> rows, string region, string buddy)
     public void AssertDataValues() => Assert.Multiple(
         AssertAllValues, AssertRoles, AssertTable, AssertSegment, AssertRecalledShares, AssertParquet, AssertCopies);
 
+    /// <summary>Also checks what 0.6.0 introduced.</summary>
+    public void AssertHeldValues() => Assert.Multiple(AssertDataValues, AssertSettings, AssertHold, AssertFailedJob);
+
+    /// <summary>The second version has held the queue night.</summary>
+    private void AssertSettings()
+    {
+        var versions = One<AccessRow>(_ => true).Settings.OrderBy(version => version.Number).ToList();
+        Assert.Equal([(1, "queues"), (2, "queues")], versions.Select(one => ((int)one.Number, one.Sections[0].Name)));
+        Assert.Equal([false, true], versions.Select(one => one.Sections[0].Json!.Contains("held")));
+    }
+
+    private void AssertHold()
+    {
+        var spec = One<JobRow>(row => row.Spec.Name == $"held-{region}").Spec;
+        Assert.Equal((70, "admin", "review"), (spec.Priority, spec.Hold!.By, spec.Hold.Reason));
+
+        // Its script keeps the rules with which it was accepted.
+        Assert.Equal(["/bin/sh", "-c", "echo held | cat"], spec.Groups[0].Template.Command);
+    }
+
+    private void AssertFailedJob()
+    {
+        var job = One<JobRow>(row => row.Spec.Name == $"fails-{region}").Job;
+        var end = One<TaskRow>(row => row.Task.Job == job).Attempts[^1].End!;
+        Assert.Equal("notes.txt", Assert.Single(end.WorkingFiles!.Value).Name);
+        var events = rows.OfType<JournalRow>().SelectMany(row => row.Entries).Where(entry => entry.Job == job);
+        Assert.Equal(JournalKind.Failed, events.MaxBy(entry => entry.Number)!.Kind);
+    }
+
     /// <summary>Each region began with one GPU. A backlog in us-east used two, until one was called back.</summary>
     private void AssertRecalledShares()
     {

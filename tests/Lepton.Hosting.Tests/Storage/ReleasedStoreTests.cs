@@ -30,6 +30,8 @@ public sealed class ReleasedStoreTests : IDisposable
     /// <summary>Only ap-south has led the fleet of 0.5.0.</summary>
     private static readonly string[] s_kindsOfFollowers = [.. s_kindsWithSegments.Except([nameof(CoordinatorRow)])];
 
+    private static readonly string[] s_kindsWithJournal = [.. s_kindsOfFollowers, nameof(JournalRow)];
+
     private readonly TempFolder _folder = new();
     private readonly string _region = PostgresStores.NewRegion();
 
@@ -203,6 +205,34 @@ public sealed class ReleasedStoreTests : IDisposable
 
         var rows = await AssertWhole(store, "eu-west", count, s_kindsOfFollowers, grants: 10);
         new ReleasedRows(rows, "eu-west", "us-east").AssertDataValues();
+    }
+
+    [Fact]
+    public async Task The_store_of_0_6_0_on_SQLite_keeps_settings_holds_updates_and_working_files()
+    {
+        var file = _folder["region.db"];
+        File.Copy(Kept("0.6.0.db"), file);
+        Assert.Equal(5, StoreCopy.SchemaOf(file));
+        var count = CountRows(file);
+
+        await using var store = new SqliteRegionStore(new SqliteStoreOptions { Path = file }, Codecs.Machines);
+
+        var rows = await AssertWhole(store, "us-east", count, s_kindsWithJournal, grants: 9);
+        new ReleasedRows(rows, "us-east", "eu-west").AssertHeldValues();
+    }
+
+    [Fact, IntegrationTier]
+    public async Task The_store_of_0_6_0_on_PostgreSQL_keeps_settings_holds_updates_and_working_files()
+    {
+        await using var admin = await LoadDump("0.6.0");
+        Assert.Equal("4", await Ask(admin, $"SELECT value FROM {Schema}.meta WHERE name = 'schema'"));
+        var count = (long)(await Ask(admin, $"SELECT count(*) FROM {Schema}.rows"))!;
+
+        await using var store = await PostgresStores.Open(_region);
+
+        string[] kinds = [.. s_kindsWithJournal, nameof(CoordinatorRow)];
+        var rows = await AssertWhole(store, "eu-west", count, kinds, grants: 10);
+        new ReleasedRows(rows, "eu-west", "us-east").AssertHeldValues();
     }
 
     private static long CountRows(string file)

@@ -181,7 +181,7 @@ run:
   secrets: {TOKEN: token-$region}
 outputs: [model.txt]
 END
-  submit fails Task --wait <<<"run: {script: exit 3}" || true
+  submit fails Task --wait <<<"run: {script: echo notes >notes.txt; exit 3}" || true
   submit guest Task --wait <<<"run: {script: echo there}"$'\n'"placement: {regions: [$other]}"
   submit resident Task --wait --idempotency-key "key-$i" <<END
 run: {script: echo kept >"\$LEPTON_OUTPUT_DIR/kept.txt"}
@@ -272,7 +272,11 @@ for i in 0 1; do
   region=${regions[i]} LEPTON_SERVER=http://127.0.0.1:2730$i
   submit waits TaskArray <<<$'run: {script: sleep 1}\narray: 4\nqueue: night\nelastic: {min: 1, max: 4}'
   lepton data copy "s3://corpus/${regions[1 - i]}/later/" --to "$region"
+  submit held Task <<<"run: echo held | cat"
+  lepton update "held-$region" --priority 70
+  lepton hold "held-$region" --reason review
 done
+lepton queue hold night
 
 # Nodes and pools charge the ledger every 30 s.
 sleep 65

@@ -1,7 +1,7 @@
 {{- /* Refuses what values.schema.json cannot judge, or cannot explain. It makes no object. */}}
 {{- $region := .Values.region }}
 {{- if not .Values.image }}
-  {{- fail "Set image to what infra/image.sh has built, as in --set image=registry.example/lepton:0.6.0." }}
+  {{- fail "Set image to what infra/image.sh has built, as in --set image=registry.example/lepton:0.7.0." }}
 {{- end }}
 
 {{- if and .Values.invitation .Values.invitationSecret }}
