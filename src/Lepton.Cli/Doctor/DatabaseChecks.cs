@@ -11,5 +11,5 @@ internal static class DatabaseChecks
         select Finding.Warn(
             "database",
             $"{region.Region} does not check the certificate of its PostgreSQL, which is on another machine",
-            "Add `SSL Mode=VerifyFull` to store.postgres, and `Root Certificate=FILE` for a private authority.");
+            "Write `SSL Mode=VerifyFull` in store.postgres, and `Root Certificate=FILE` for a private authority.");
 }

@@ -19,7 +19,7 @@ public static partial class RegionWarnings
         {
             found.Add(
                 "store.postgres: the certificate of the database on another machine is not checked. "
-                + "Add `SSL Mode=VerifyFull`.");
+                + "Write `SSL Mode=VerifyFull`.");
         }
 
         found.AddRange(TeamList.Empty(configuration).Select(field =>

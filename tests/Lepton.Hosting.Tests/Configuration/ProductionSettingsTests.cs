@@ -42,7 +42,7 @@ public sealed class ProductionSettingsTests
     [InlineData(Cluster + "{azureTables: \"https://tables.example?sig=a\"}", "SharedAccessSignature")]
     [InlineData(Cluster + "{address: \"env:NO_SUCH_VARIABLE\"}", "cluster.address is 'env:NO_SUCH_VARIABLE'")]
     [InlineData("store: {managedIdentity: true}", "store.postgres as well")]
-    [InlineData("store: {managedIdentity: true, postgres: Host=db;Username=a}", "VerifyFull")]
+    [InlineData("store: {managedIdentity: true, postgres: Host=db;Username=a;SslMode=Require}", "VerifyFull")]
     [InlineData("store: {managedIdentity: true, postgres: Host=localhost}", "a Username")]
     [InlineData("store: {managedIdentity: true, postgres: Host=localhost;Username=a;Password=b}", "no Password")]
     public void Refuses_with_the_cause(string section, string cause) =>

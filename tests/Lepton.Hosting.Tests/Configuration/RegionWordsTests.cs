@@ -74,10 +74,10 @@ public sealed class RegionWordsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Host=db.example.org", true)]
+    [InlineData("Host=db.example.org", false)]
     [InlineData("Host=db.example.org;SSL Mode=Require", true)]
-    [InlineData("Host=localhost,10.0.0.2:5433", true)]
-    [InlineData("Host=localhost.example.org", true)]
+    [InlineData("Host=localhost,10.0.0.2:5433;SSL Mode=Prefer", true)]
+    [InlineData("Host=localhost.example.org;SSL Mode=Disable", true)]
     [InlineData("Host=db.example.org;SSL Mode=VerifyFull", false)]
     [InlineData("Host=db.example.org;sslmode=verifyca", false)]
     [InlineData("Host=LocalHost:5433,127.0.0.1:5434,[::1]:5435", false)]

@@ -27,7 +27,7 @@ public sealed class RedundantRegionTests
             lab,
             "--set=region.silos=2,region.settings.cluster.probeTimeout=5s",
             $"--set-literal=region.settings.store.postgres=Host={KubernetesLab.NodeAddress};Port={port.Port};"
-            + "Database=postgres;Username=lepton",
+            + "Database=postgres;Username=lepton;SSL Mode=Prefer",
             $"--set=region.env[0].name=PGPASSWORD,region.env[0].value={TestPostgres.Password}");
         var admin = await release.Admin();
         using var http = admin.NewHttpClient();

@@ -32,7 +32,7 @@ public static class PostgresArrival
             catch (Exception away) when (away is NpgsqlException or IOException or TimeoutException && !cancel.IsCancellationRequested)
             {
                 var why = PostgresFaults.Unavailable(PostgresText.NameOf(options), away, unknown: false);
-                if (!PostgresFaults.IsPassing(away)) throw why;
+                if (!PostgresFaults.IsPassing(away) || PostgresFaults.IsUntrusted(away)) throw why;
                 if (why.Message != said || time.GetElapsedTime(at) >= s_sayAgain)
                 {
                     (said, at) = (why.Message, time.GetTimestamp());

@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using Lepton.Contracts;
 using Npgsql;
 
@@ -6,6 +7,9 @@ namespace Lepton.Hosting;
 /// <summary>Turns what PostgreSQL and the way to it say into what happened, where, and what to do.</summary>
 internal static class PostgresFaults
 {
+    private const string TlsAdvice = "Give it a certificate for its host name, and add `Root Certificate=FILE` to "
+        + "store.postgres if the authority is private. On a network that you trust, add `SSL Mode=Prefer` instead";
+
     /// <summary>
     /// The server has refused a statement: nothing of the group was written. A division by zero is the fence: why it is
     /// closed has to be asked.
@@ -19,6 +23,11 @@ internal static class PostgresFaults
     public static bool IsPassing(Exception error) => error is PostgresException { SqlState: var state }
         ? IsGoingDown(state) || state is PostgresErrorCodes.TooManyConnections || state.StartsWith("08", StringComparison.Ordinal)
         : error is NpgsqlException or IOException or TimeoutException or System.Net.Sockets.SocketException;
+
+    /// <summary>The server's certificate was refused, or it has none. Npgsql tells the latter only in words.</summary>
+    public static bool IsUntrusted(Exception error) => error is AuthenticationException
+        || (error is NpgsqlException && error.Message.Contains("No SSL enabled", StringComparison.Ordinal))
+        || (error.InnerException is { } inner && IsUntrusted(inner));
 
     /// <summary>The server is a standby. During a failover it, or another one, soon takes writes.</summary>
     public static bool IsReadOnly(Exception error) =>
@@ -36,6 +45,7 @@ internal static class PostgresFaults
         var (what, advice) = error is PostgresException said
             ? Explain(said)
             : AzureIdentity.NoToken(error) is { } noToken ? (noToken, AzureIdentity.Advice)
+            : IsUntrusted(error) ? ($"has not proved who it is ({Root(error)})", TlsAdvice)
             : ($"cannot be reached ({Root(error)})", "It may be down or unreachable; the region recovers by itself");
         return new StoreUnavailableException($"The {name} {what}. {advice}.", unknown, error);
     }

@@ -52,17 +52,8 @@ internal static class PostgresText
     }
 
     /// <summary>Says whether a server on another machine is trusted without a check of its certificate.</summary>
-    public static bool IsUnverified(string text)
-    {
-        var read = Complete(text, "");
-        return read.SslMode is not (SslMode.VerifyCA or SslMode.VerifyFull)
-            && !(read.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
-
-        // A host that begins with / or @ is a Unix socket.
-        static bool IsLocal(string host) => host is ['/' or '@', ..]
-            || host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase)
-            || (IPEndPoint.TryParse(host, out var end) && IPAddress.IsLoopback(end.Address));
-    }
+    public static bool IsUnverified(string text) =>
+        Complete(text, "") is { SslMode: not (SslMode.VerifyCA or SslMode.VerifyFull) } read && IsRemote(read);
 
     /// <summary>With what the store wants where the text says nothing.</summary>
     public static NpgsqlConnectionStringBuilder Complete(string text, string region)
@@ -83,7 +74,8 @@ internal static class PostgresText
             if (!Says("Port") && Variable("PGPORT") is { } port) built["Port"] = port;
         }
 
-        if (!Says("SSL Mode", "SslMode") && Variable("PGSSLMODE") is { } mode)
+        if (!Says("SSL Mode", "SslMode")
+            && (Variable("PGSSLMODE") ?? (IsRemote(built) ? nameof(SslMode.VerifyFull) : null)) is { } mode)
         {
             built.SslMode = Enum.Parse<SslMode>(mode.Replace("-", "", StringComparison.Ordinal), ignoreCase: true);
         }
@@ -112,6 +104,16 @@ internal static class PostgresText
 
             return false;
         }
+    }
+
+    private static bool IsRemote(NpgsqlConnectionStringBuilder text)
+    {
+        return !(text.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
+
+        // A host that begins with / or @ is a Unix socket.
+        static bool IsLocal(string host) => host is ['/' or '@', ..]
+            || host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            || (IPEndPoint.TryParse(host, out var end) && IPAddress.IsLoopback(end.Address));
     }
 
     private static string? Variable(string name) =>

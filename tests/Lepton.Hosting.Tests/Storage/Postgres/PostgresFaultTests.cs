@@ -209,6 +209,21 @@ public sealed class PostgresFaultTests
     }
 
     [Fact]
+    public async Task A_server_that_does_not_prove_its_name_is_refused_at_once_with_the_remedy()
+    {
+        Assert.SkipWhen(TestPostgres.Missing is not null, TestPostgres.Missing ?? "");
+        var mode = PostgresText.Complete("Host=db.example.org", _region).SslMode;
+        var text = $"{(await TestPostgres.Shared()).ConnectionString};SSL Mode={mode}";
+        var options = new PostgresStoreOptions { ConnectionString = text, Region = _region };
+
+        var refused = await Assert.ThrowsAsync<StoreUnavailableException>(
+            () => PostgresArrival.Await(options, TimeProvider.System, Assert.Fail, Cancel));
+
+        Assert.Equal(SslMode.VerifyFull, mode);
+        Assert.Contains("Root Certificate=FILE", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Why_it_is_away_reaches_silos_and_programs_that_do_not_know_its_driver()
     {
         var options = new PostgresStoreOptions { ConnectionString = "Host=db", Region = _region };
