@@ -21,6 +21,19 @@ public sealed class ServiceSpecTests
     }
 
     [Theory]
+    [InlineData("access: anybody", 1)]
+    [InlineData("access: anybody\npaths: /*", 0)]
+    [InlineData("access: team", 0)]
+    public void A_service_for_anybody_must_list_its_paths(string fields, int errors)
+    {
+        var text = $"apiVersion: lepton.dev/v1\nkind: Service\nname: chat\nrun: serve\n{fields}";
+
+        var read = SpecReader.Read(text, SpecFormat.Yaml, SpecContext.None);
+
+        Assert.Equal(Enumerable.Repeat("access", errors), read.Errors.Select(error => error.Path));
+    }
+
+    [Theory]
     [InlineData("replicas: 3", 3, 3, 16, 32)]
     [InlineData("replicas: 0", 0, 1, 16, 32)]
     [InlineData("replicas: {max: 8, target: 100}", 1, 8, 100, 200)]
@@ -33,7 +46,7 @@ public sealed class ServiceSpecTests
     }
 
     [Theory]
-    [InlineData("replicas: 3\nrequests: {route: prefix}\nupdate: {steady: 1s}\naccess: anybody", true)]
+    [InlineData("replicas: 3\nrequests: {route: prefix}\nupdate: {steady: 1s}\naccess: anybody\npaths: /a", true)]
     [InlineData("placement: {regions: [eu-west]}", true)]
     [InlineData("notify: chat\nupdate: {canary: 5}\nrequests: {host: localhost, affinity: {cookie: true}}", true)]
     [InlineData("paths: [/predict, /static/*]", true)]

@@ -25,8 +25,8 @@ internal static class CallerFields
         .Field("origins", Origins, d => d.Origins, (d, v) => d with { Origins = v },
             "The origins whose pages may call (CORS), or `*` for all.", Places.Service)
         .Field("paths", Paths, d => d.Paths, (d, v) => d with { Paths = v },
-            "The only paths that callers may use. One that ends with `/*` admits all below it. Default: all, with a "
-            + "warning.",
+            "The only paths that callers may use. One that ends with `/*` admits all below it. Required with "
+            + "`access: anybody`. Default: all, with a warning.",
             Places.Service)
         .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
             "How much each key may use in all regions together. Default: no limit.", Places.Service)

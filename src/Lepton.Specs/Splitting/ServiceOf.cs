@@ -30,6 +30,14 @@ internal static class ServiceOf
                 $"Use at most {LongestName} characters, with single hyphens between them.");
         }
 
+        if (rules.Access == ServiceAccess.Anybody && document.Paths is null)
+        {
+            scope.Add(
+                SpecPath.Root.Field("access"),
+                "anybody would open every path, also any that controls the program.",
+                "List those that callers need, as in paths: [/v1/chat/completions].");
+        }
+
         if (rules.Max < rules.Min) Add("replicas", "max", $"is less than min, {rules.Min}.", "Raise it.");
         if (rules.FleetMax < rules.Min) Add("replicas", "fleetMax", $"is less than min, {rules.Min}.", "Raise it.");
         if (rules.Target > rules.Limit)
