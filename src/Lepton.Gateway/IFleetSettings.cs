@@ -21,4 +21,7 @@ internal interface IFleetSettings
     /// <summary>Returns what the newest version of a record would change here.</summary>
     /// <exception cref="InvalidDataException">This region cannot use it.</exception>
     (SettingsChange Change, RegionSettings Next) Read(SettingsRecord next);
+
+    /// <summary>Says how the newest version of a record would weaken sign-in here; null: it would not.</summary>
+    string? Weakening(SettingsRecord next);
 }

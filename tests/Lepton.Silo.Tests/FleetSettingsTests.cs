@@ -76,6 +76,7 @@ public sealed class FleetSettingsTests : IAsyncLifetime
                 links: [{to: {{West}}, roundTripMs: 9, megabitPerSecond: 9, egressUsdPerGb: 0, maxMegabitPerSecond: 5}]
                 buddies: [{{South}}]
                 """,
+            Confirm = [$"regions.{East}.buddies"],
         });
 
         await _fleet.Holds(East, South);
@@ -83,9 +84,33 @@ public sealed class FleetSettingsTests : IAsyncLifetime
         Assert.Equal([West], _fleet.Get<RegionArtifacts>(East).LinkLimits.Keys);
 
         // What leaves the fleet's file gets its default, although the region's file names a buddy.
-        await Apply(West, new() { File = "{}" });
+        await Apply(West, new() { File = "{}", Confirm = ["stores", "links", "buddies"] });
         await SignedInFleet.Eventually(
             "no buddies", () => Task.FromResult(_fleet.Get<Grains.LiveSettings>(East).Now.Buddies.IsDefault));
+    }
+
+    [Fact]
+    public async Task A_file_or_a_rollback_removes_only_the_sections_that_its_request_names()
+    {
+        const string Budget = "budgets: [{team: nlp, monthlyUsd: 5}]";
+        await Apply(East, new() { File = Price(3) });
+        await Apply(East, new() { File = $"{Price(3)}\n{Budget}\nregions: {{{West}: {{{Price(4)}}}}}" });
+        var partial = new FleetSettingsRequest { File = Price(5) };
+
+        foreach (var request in (FleetSettingsRequest[])[partial, new() { RollBackTo = "1" }])
+        {
+            Assert.StartsWith($"These settings would remove budgets, regions.{West}.prices.", await Refusal(request));
+        }
+
+        Assert.StartsWith(
+            $"These settings would remove regions.{West}.prices.",
+            await Refusal(partial with { Confirm = ["budgets"] }));
+        await Has(West, 4);
+        await Apply(South, partial with { Confirm = ["budgets", $"regions.{West}.prices"] });
+        await Has(West, 5);
+
+        async Task<string> Refusal(FleetSettingsRequest request) => (await Assert.ThrowsAsync<LeptonException>(
+            () => _fleet.At(East).ApplyFleetSettingsAsync(request, Cancel))).Message;
     }
 
     private static string Price(int usd) => $"prices: [{{item: H100, usdPerHour: {usd}}}]";

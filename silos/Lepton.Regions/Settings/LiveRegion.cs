@@ -156,6 +156,8 @@ internal sealed class LiveRegion(
         return (new() { Region = _file.Region, Changes = [.. changes] }, WithFleet(then).ToSettings());
     }
 
+    public string? Weakening(SettingsRecord next) => _inForce.Weakening(next);
+
     public (IEnumerable<string> Deviations, IEnumerable<string> Own) Follow(SettingsRecord record)
     {
         var own = Take(record).Own;

@@ -27,12 +27,16 @@ internal sealed class FleetSignIn(RegionFolder folder)
         Running = file.SignIn;
         if (file.IsSeatOnly) return file;
         var fleet = (identity is null ? file : file.WithFleet(identity.Fleet.Now)).Fleet;
+        var isAlone = fleet.Count(member => !member.SeatOnly) == 1 && identity?.HasJoinedWithSignIn != true;
         if (file.SignIn is { Required: true } || identity?.HasJoinedWithSignIn == true) Remember();
-        else if (fleet.Count(member => !member.SeatOnly) == 1) File.Delete(Marker);
+        else if (isAlone && file.SignIn is not null) File.Delete(Marker);
         if (file.SignIn is { Required: true } || !File.Exists(Marker)) return file;
-        Note = "signIn: callers must sign in although the region file does not say so, because its fleet requires "
-            + "that. Add `signIn: {required: true}` to the fleet's settings. To turn sign-in off, stop all regions, "
-            + $"and delete {Marker} and the same file of each other region.";
+        Note = isAlone
+            ? "signIn: callers must sign in as before, because the settings do not mention it. "
+                + "To turn sign-in off, write `signIn: {required: false}`."
+            : "signIn: callers must sign in although the region file does not say so, because its fleet requires "
+                + "that. Add `signIn: {required: true}` to the fleet's settings. To turn sign-in off, stop all "
+                + $"regions, and delete {Marker} and the same file of each other region.";
         return file with { SignIn = Running = new() { Issuer = file.SignIn?.Issuer } };
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using Lepton.Cli.Output;
 using Lepton.Client.Wire;
@@ -101,12 +102,12 @@ internal static class SettingsCommand
 
     private static Command Apply(Runner runner)
     {
-        var (file, dryRun) = (FileArgument(), DryRun("Only show what would change."));
-        var command = new Command("apply", "Make a file the settings of all regions.") { file, dryRun };
+        var (file, dryRun, confirm) = (FileArgument(), DryRun("Only show what would change."), Confirm());
+        var command = new Command("apply", "Make a file the settings of all regions.") { file, dryRun, confirm };
         runner.Bind(command, async (parsed, context) =>
         {
             var text = await ApplyRegionCommand.Read(context, parsed.GetRequiredValue(file));
-            await Send(context, new() { File = text }, parsed.GetValue(dryRun));
+            await Send(context, new() { File = text, Confirm = Named(parsed, confirm) }, parsed.GetValue(dryRun));
             return ExitCodes.Done;
         });
         return command;
@@ -114,11 +115,15 @@ internal static class SettingsCommand
 
     private static Command RollBack(Runner runner)
     {
-        var (version, dryRun) = (Version(), DryRun("Only show what would change."));
-        var command = new Command("rollback", "Apply an earlier version again.") { version, dryRun };
+        var (version, dryRun, confirm) = (Version(), DryRun("Only show what would change."), Confirm());
+        var command = new Command("rollback", "Apply an earlier version again.") { version, dryRun, confirm };
         runner.Bind(command, async (parsed, context) =>
         {
-            await Send(context, new() { RollBackTo = parsed.GetRequiredValue(version) }, parsed.GetValue(dryRun));
+            var request = new FleetSettingsRequest
+            {
+                RollBackTo = parsed.GetRequiredValue(version), Confirm = Named(parsed, confirm),
+            };
+            await Send(context, request, parsed.GetValue(dryRun));
             return ExitCodes.Done;
         });
         return command;
@@ -166,6 +171,15 @@ internal static class SettingsCommand
 
     private static Argument<string> Version() =>
         new("version") { Description = "A number or an id from `lepton settings history`.", HelpName = "VERSION" };
+
+    private static Option<string[]> Confirm() => new("--confirm")
+    {
+        Description = "Allow the removal of this section, or a weaker signIn; may be given several times.",
+        HelpName = "SECTION",
+    };
+
+    private static ImmutableArray<string>? Named(ParseResult parsed, Option<string[]> confirm) =>
+        parsed.GetValue(confirm) is [_, ..] sections ? [.. sections] : null;
 
     private static Option<bool> DryRun(string description) => new("--dry-run") { Description = description };
 }

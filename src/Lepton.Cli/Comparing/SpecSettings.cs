@@ -27,8 +27,9 @@ internal sealed partial class SpecSettings(JobDetail job)
     public string? Command()
     {
         var run = job.Groups is [var only] ? StepOf(only.Name)?["run"] ?? _spec["run"] : null;
-        if (run?["script"] is { } script) return $"{script}".Trim() is var line && !line.Contains('\n') ? line : null;
-        return (run?["command"] ?? run?["args"]) is JsonArray words ? string.Join(' ', words) : null;
+        var program = run?["script"] ?? run?["command"] ?? run?["args"];
+        if (program is JsonArray words) return string.Join(' ', words);
+        return program is JsonValue && $"{program}".Trim() is var line && !line.Contains('\n') ? line : null;
     }
 
     /// <summary>The settings of a task. Its step's fields replace the job's, and its parameters replace both.</summary>

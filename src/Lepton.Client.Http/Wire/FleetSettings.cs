@@ -74,6 +74,9 @@ public sealed record RegionSettingsDetail
 
     /// <summary>What is valid and probably not meant.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>How the settings of a diff would weaken authentication there. Null if they would not.</summary>
+    public string? Weakening { get; init; }
 }
 
 /// <summary>New settings for the fleet. Set one of <c>File</c>, <c>RollBackTo</c> and <c>Adopt</c>.</summary>
@@ -90,6 +93,12 @@ public sealed record FleetSettingsRequest
 
     /// <summary>What is in force in the regions becomes the fleet's settings.</summary>
     public bool Adopt { get; init; }
+
+    /// <summary>
+    /// The sections that may be removed, such as <c>budgets</c> or <c>regions.NAME.prices</c>. With <c>signIn</c>,
+    /// authentication may also be weakened. Without this, an apply that does either is refused.
+    /// </summary>
+    public ImmutableArray<string>? Confirm { get; init; }
 
     /// <summary>A diff compares this region only.</summary>
     public string? Region { get; init; }

@@ -42,6 +42,15 @@ internal sealed record SettingsDraft(ImmutableArray<FleetSection> Sections, stri
         ];
     }
 
+    /// <summary>Names the sections that a version states, and this draft does not.</summary>
+    public IEnumerable<string> Removed(SettingsVersion? head)
+    {
+        return Stated(head?.Sections ?? []).Except(Stated(Sections));
+
+        static IEnumerable<string> Stated(ImmutableArray<FleetSection> sections) =>
+            sections.Where(section => section.Json is not (null or "null")).Select(PathOf);
+    }
+
     public static ImmutableArray<SettingsVersionDetail> History(SettingsRecord record)
     {
         var (lost, conflicts) = (record.Lost.ToList(), record.Conflicts.ToList());

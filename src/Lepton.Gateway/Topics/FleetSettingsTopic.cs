@@ -68,7 +68,14 @@ internal sealed class FleetSettingsTopic(
 
     public async Task<FleetSettingsChange> Diff(FleetSettingsRequest request, CancellationToken cancel)
     {
-        if (request.Region is null) return (await Plan(request, cancel)).Change;
+        if (request.Region is null)
+        {
+            var (fleet, whole, planned) = await Plan(request, cancel);
+            return SettingsConsent.Lacking(request, whole, fleet.Record.Head, planned.Regions) is var (what, hint)
+                ? planned with { Warnings = [.. planned.Warnings, $"{what} {hint}"] }
+                : planned;
+        }
+
         var (own, region) = (Own, directory.RegionNamed(request.Region));
         if (region != directory.Self)
         {
@@ -81,7 +88,13 @@ internal sealed class FleetSettingsTopic(
         var (change, next) = Valid(() => own.Read(record.Merge([version])));
         var warnings = await regionTopic.Warnings(next, cancel);
         if (!change.Changes.IsEmpty) await regionTopic.Try(next, cancel);
-        standing = standing with { File = null, Changes = change.Changes, Warnings = warnings ?? [] };
+        standing = standing with
+        {
+            File = null,
+            Changes = change.Changes,
+            Warnings = warnings ?? [],
+            Weakening = own.Weakening(record.Merge([version])),
+        };
         return Change(record, draft, [standing]);
     }
 
@@ -101,6 +114,11 @@ internal sealed class FleetSettingsTopic(
             throw Conflict(
                 $"The regions disagree on what they must share: {other.Changes[0].Field} is another in {other.Region}.",
                 "Write `lepton settings adopt --dry-run` to a file, correct it, and apply that.");
+        }
+
+        if (SettingsConsent.Lacking(request, draft, fleet.Record.Head, change.Regions) is var (what, hint))
+        {
+            throw Conflict($"{what} Nothing was changed.", hint);
         }
 
         if (!change.Differs) return change;
@@ -196,7 +214,7 @@ internal sealed class FleetSettingsTopic(
         if (request.Adopt) request = new() { File = FleetFile.Of(draft.Sections).ToYaml() };
         var regions = await Each(
             fleet,
-            async region => (await Diff(request with { Region = region.Value }, cancel)).Regions[0],
+            async region => (await Diff(request with { Region = region.Value, Confirm = null }, cancel)).Regions[0],
             region => request.Merge
                 ? Task.FromResult(Behind(region, IsOlder))
                 : SendToOlder(region, draft, true, cancel));

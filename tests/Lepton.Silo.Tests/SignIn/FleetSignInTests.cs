@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Lepton.Client;
 using Lepton.Hosting;
 using Lepton.Identity;
@@ -111,13 +112,42 @@ public sealed class FleetSignInTests : IDisposable
     }
 
     [Fact]
-    public async Task A_region_that_is_alone_follows_its_file()
+    public async Task A_region_that_is_alone_keeps_sign_in_until_its_file_turns_that_off()
     {
         await (await Start("east", Required)).DisposeAsync();
 
-        await using var open = await Start("east", "");
+        await using (var silent = await Start("east", ""))
+        {
+            Assert.Equal(401, await Anonymous("east"));
+            Assert.Contains(silent.Notes, note => note.Contains("required: false", StringComparison.Ordinal));
+        }
 
+        await using var open = await Start("east", "signIn: {required: false}");
         Assert.Equal(200, await Anonymous("east"));
+    }
+
+    [Theory]
+    [InlineData("signIn: {required: false}", "callers would need no key")]
+    [InlineData(
+        "signIn: {issuer: {url: 'https://127.0.0.1:9', clientId: a, grants: [{team: nlp, role: admin}]}}",
+        "all users of the issuer would be admins of team nlp")]
+    public async Task Settings_that_weaken_sign_in_must_be_confirmed(string file, string why)
+    {
+        await using var east = await Start("east", Required);
+        var key = JsonNode.Parse(await File.ReadAllTextAsync(east.Configuration.Folder.OwnerKey, Cancel))!["key"];
+        var client = new HttpLepton(east.Configuration.Http, $"{key}");
+        var diff = await BuddyFleet.Answer(() => client.DiffFleetSettingsAsync(new() { File = file }, Cancel));
+
+        foreach (var isMerge in (bool[])[false, true])
+        {
+            var refused = await Assert.ThrowsAsync<LeptonException>(
+                () => client.ApplyFleetSettingsAsync(new() { File = file, Merge = isMerge }, Cancel));
+            Assert.Equal($"These settings would weaken signIn: {why}. Nothing was changed.", refused.Message);
+        }
+
+        Assert.Contains("--confirm signIn", Assert.Single(diff.Warnings), StringComparison.Ordinal);
+        var applied = await client.ApplyFleetSettingsAsync(new() { File = file, Confirm = ["signIn"] }, Cancel);
+        Assert.Equal(1, applied.Version);
     }
 
     private static Invitation Invite(RegionHost first) => first.Services.GetRequiredService<Registrar>()

@@ -44,16 +44,28 @@ internal sealed class FleetSettingsDrawer(DocumentDrawer draw, Func<string, stri
         };
     }
 
+    private static JsonArray AllSections(List<string> regions) =>
+    [
+        .. from prefix in regions.Select(region => $"regions.{region}.").Prepend("")
+           from name in FleetSections.Names
+           select (JsonNode)(prefix + name),
+    ];
+
     private JsonObject Request(JsonNode queues, List<string> regions)
     {
         if (draw.Chance(0.1)) return new() { ["adopt"] = true };
-        if (draw.Chance(0.15)) return new() { ["rollBackTo"] = draw.Pick("1", "2", "3") };
+        if (draw.Chance(0.15))
+        {
+            return new() { ["rollBackTo"] = draw.Pick("1", "2", "3"), ["confirm"] = AllSections(regions) };
+        }
+
         var (region, file) = (draw.Pick(regions), drawSections(regions[0], s_sections));
         file["queues"] = WithFleetQuotas(queues);
         file["regions"] = new JsonObject { [region] = drawSections(region, ["prices", "links", "planning"]) };
         var isMerge = draw.Chance(0.3);
         if (!isMerge) file.Remove("webhooks");
         var request = new JsonObject { ["file"] = file.ToJsonString(), ["merge"] = isMerge };
+        if (draw.Chance(0.8)) request["confirm"] = AllSections(regions);
         if (draw.Chance(0.05)) request["region"] = region;
         return request;
     }

@@ -65,6 +65,8 @@ internal sealed class RegionFiles(RegionConfiguration configuration, Silo silo) 
 
     public (SettingsChange Change, RegionSettings Next) Read(SettingsRecord next) => Compare(_inForce.With(next));
 
+    public string? Weakening(SettingsRecord next) => _inForce.Weakening(next);
+
     public void Check(FleetFile file) => FleetSectionReader.Check(file);
 
     public Task Apply(string file, string by, CancellationToken cancel)

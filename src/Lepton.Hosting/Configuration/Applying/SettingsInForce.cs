@@ -47,6 +47,17 @@ internal sealed class SettingsInForce
         var next => throw FleetFile.Wrong(next._errors),
     };
 
+    /// <summary>Says how the newest version of a record would weaken sign-in; null: it would not.</summary>
+    public string? Weakening(SettingsRecord record)
+    {
+        if (Now.SignIn is not { Required: true } now) return null;
+        if (With(record).SignIn is not { Required: true } next) return "callers would need no key";
+        var known = now.Issuer?.Url == next.Issuer?.Url ? now.Issuer?.Grants ?? [] : [];
+        return next.Issuer?.Grants.Except(known).FirstOrDefault(grant => grant.Group is null) is { } open
+            ? $"all users of the issuer would be {open.Role}s of team {open.Team}"
+            : null;
+    }
+
     /// <summary>Reads a file for this region alone. The fleet's sections stay unless it changes them.</summary>
     /// <exception cref="InvalidDataException">The file has errors.</exception>
     public RegionConfiguration Read(string text)
