@@ -62,7 +62,9 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
         var result = SpecReader.Read(spec.Source, SpecFormat.Detect, Context with { Pinned = objects });
 
         // The lines are those of the canonical text, which the submitter has never seen.
-        return result.Spec ?? throw Invalid([.. result.Errors.Select(error => error with { Line = 0, Column = 0 })]);
+        return DefaultShell.AsAccepted(
+            result.Spec ?? throw Invalid([.. result.Errors.Select(error => error with { Line = 0, Column = 0 })]),
+            spec);
     }
 
     /// <summary>Says at which places a spec names artifacts that the team of the caller does not have.</summary>

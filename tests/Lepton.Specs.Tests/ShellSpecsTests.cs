@@ -4,15 +4,15 @@ namespace Lepton.Specs.Tests;
 public sealed class ShellSpecsTests
 {
     [Theory]
-    [InlineData("command: python train.py --epochs 3", "/bin/sh|-c|python train.py --epochs 3")]
-    [InlineData("command: nvidia-smi", "/bin/sh|-c|nvidia-smi")]
-    [InlineData("command: \"echo ${index}\"", "/bin/sh|-c|echo ${index}")]
-    [InlineData("script: \"echo ${HOME:-x} $${a}\"", "/bin/sh|-c|echo $${HOME:-x} $$${a}")]
+    [InlineData("command: python train.py --epochs 3", "/bin/sh|-o|errexit|-c|python train.py --epochs 3")]
+    [InlineData("command: nvidia-smi", "/bin/sh|-o|errexit|-c|nvidia-smi")]
+    [InlineData("command: \"echo ${index}\"", "/bin/sh|-o|errexit|-c|echo ${index}")]
+    [InlineData("script: \"echo ${HOME:-x} $${a}\"", "/bin/sh|-o|errexit|-c|echo $${HOME:-x} $$${a}")]
     [InlineData("script: \"#!/bin/bash\\necho\"", "/bin/bash|-c|#!/bin/bash\necho")]
     [InlineData("script: \"#! /usr/bin/env bash\\necho\"", "/usr/bin/env|bash|-c|#! /usr/bin/env bash\necho")]
     [InlineData("command: \"#!/bin/bash\\necho\"", "/bin/bash|-c|#!/bin/bash\necho")]
-    [InlineData("command: 'D=${D:-${E}}; for f in ${D}; do echo ${f%.txt} ${index}; done'", "/bin/sh|-c|D=$${D:-$${E}}; for f in $${D}; do echo $${f%.txt} ${index}; done")]
-    [InlineData("command: 'for index in 5 6; do echo ${index} $${x}; done'", "/bin/sh|-c|for index in 5 6; do echo $${index} $${x}; done")]
+    [InlineData("command: 'D=${D:-${E}}; for f in ${D}; do echo ${f%.txt} ${index}; done'", "/bin/sh|-o|errexit|-c|D=$${D:-$${E}}; for f in $${D}; do echo $${f%.txt} ${index}; done")]
+    [InlineData("command: 'for index in 5 6; do echo ${index} $${x}; done'", "/bin/sh|-o|errexit|-c|for index in 5 6; do echo $${index} $${x}; done")]
     public void A_program_is_given_to_its_shell(string run, string expected)
     {
         var text = Texts.Task(run: $"run: {{{run}}}");

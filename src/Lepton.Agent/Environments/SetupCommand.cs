@@ -55,6 +55,7 @@ internal static class SetupCommand
         variables["LEPTON_SETUP_SECONDS"] = setup.TimeLimit.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
         variables["LEPTON_SETUP_FILE"] = setup.File ?? "";
         variables["LEPTON_SETUP_SCRIPT"] = setup.Script ?? "";
+        variables["LEPTON_SETUP_PIPEFAIL"] = setup.ChecksPipes ? "yes" : "";
         variables["LEPTON_SETUP_PYTHON"] = setup.Python ?? "";
         variables["LEPTON_SETUP_EXTRAS"] = string.Join(' ', setup.Extras.OrEmpty());
         variables["LEPTON_SETUP_CUDA"] = setup.NeedsCuda ? cuda ?? DefaultCuda : "";

@@ -58,7 +58,15 @@ case $LEPTON_SETUP_KIND in
     mkdir -p "$LEPTON_ENV_DIR/bin"
     export PATH="$LEPTON_ENV_DIR/bin:$PATH"
     [ ! -e "$LEPTON_ENV_DIR/pyvenv.cfg" ] || export VIRTUAL_ENV="$LEPTON_ENV_DIR"
-    if [ -n "${LEPTON_SETUP_FILE:-}" ]; then bash -e "$file"; else bash -ec "$LEPTON_SETUP_SCRIPT"; fi
+    if [ -n "${LEPTON_SETUP_FILE:-}" ]; then
+      start=$(head -c 2 "$file")
+      set -- "$file"
+    else
+      start=$LEPTON_SETUP_SCRIPT
+      set -- -c "$LEPTON_SETUP_SCRIPT"
+    fi
+    case $start in '#!'*) ;; *) [ -z "${LEPTON_SETUP_PIPEFAIL:-}" ] || set -- -o pipefail "$@" ;; esac
+    bash -e "$@"
     ;;
 esac
 

@@ -2,6 +2,7 @@ using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Specs;
 
 namespace Lepton.Client.Cluster;
 
@@ -114,6 +115,7 @@ internal sealed class RetryTopic(
         var source = options.Task is { } task ? intake.Narrow(stored, task) : stored.Source;
         var (spec, notes) = isReadAgain ? intake.Read(source, caller, options.Changes) : (stored, null);
         SubmitTopic.RequireJob(spec);
+        if (isReadAgain && options.Changes.IsDefaultOrEmpty) spec = DefaultShell.AsAccepted(spec, stored);
         if (isReadAgain && options.OnlyFailed)
         {
             spec = spec with { Groups = [.. spec.Groups.Select(step => WithRowNumbersOf(stored, step))] };

@@ -49,6 +49,9 @@ public sealed record TaskSetup([property: Id(0)] SetupKind Kind, [property: Id(1
     /// <summary>Conda must choose CUDA builds, although the build itself holds no GPU.</summary>
     [Id(541)] internal bool NeedsCuda { get; init; }
 
+    /// <summary>A script without an interpreter line also stops at a command that fails within a pipeline.</summary>
+    [Id(2000)] internal bool ChecksPipes { get; init; }
+
     /// <summary>What a file is, by its name; null: none that an environment is built from.</summary>
     internal static SetupKind? KindOf(string file) => file[(file.LastIndexOf('/') + 1)..].ToUpperInvariant() switch
     {

@@ -18,6 +18,6 @@ internal sealed record ProgressDocument
         Timeout > TimeSpan.Zero ? Timeout : null,
         StartWithin ?? (Timeout > s_startWithin ? Timeout.Value : s_startWithin))
     {
-        OnStall = BashWords.WithShell(OnStall?.ToImmutableArray() ?? []),
+        OnStall = DefaultShell.Resolve(OnStall?.ToImmutableArray() ?? []),
     };
 }

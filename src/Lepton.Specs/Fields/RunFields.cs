@@ -13,14 +13,18 @@ internal static class RunFields
             "In place of `command`: arguments for the image's entry point. Placeholders are filled in. Default: the "
             + "image's `CMD`.",
             Places.Work | Places.Service)
-        .Field("command", new ListShape<string>(Rules.Argument, 1, SpecLimits.CommandParts, "arguments") { Single = Shell },
+        .Field("command", new ListShape<string>(Rules.Argument, 1, SpecLimits.CommandParts, "arguments")
+            {
+                Single = Shell,
+                AsSingle = LineOf,
+            },
             d => d.Command, (d, v) => d with { Command = v },
             "Program and arguments, without a shell. A string instead of a list is run by a shell, like `script`. "
             + "Placeholders are filled in.",
             Places.Work | Places.Service)
         .Field("script", Rules.Script, d => d.Script, (d, v) => d with { Script = v },
-            "In place of `command`: a script for `/bin/sh`, or for the interpreter in its first line. Placeholders are "
-            + "not filled in.",
+            "In place of `command`: a script for the interpreter in its first line. Without one, `/bin/sh` runs it, "
+            + "and stops at the first failed command. Placeholders are not filled in.",
             Places.Work | Places.Service)
         .Field("interpreter", new ListShape<string>(Rules.Argument, 1, SpecLimits.CommandParts, "words") { Single = Split },
             d => d.Interpreter, (d, v) => d with { Interpreter = v },
@@ -72,8 +76,19 @@ internal static class RunFields
     /// <summary>The program for a shell that a text is, in the shell that its first line names.</summary>
     private static SpecNode? Shell(SpecNode line) => line.Kind != NodeKind.Text ? null : new(NodeKind.List, line.Mark)
     {
-        Items = [.. ShellText.ShellOf(line.Text).Select(w => line with { Text = w }), line with { Text = ShellText.WithPlaceholders(line.Text) }],
+        Items =
+        [
+            .. ShellText.TaskShellOf(line.Text).Select(w => line with { Text = w }),
+            line with { Text = ShellText.WithPlaceholders(line.Text) },
+        ],
     };
+
+    /// <summary>The text that <see cref="Shell"/> turns into these words, if it names no shell.</summary>
+    private static string? LineOf(ValueList<string> words) => words is [.., var line]
+        && words.SkipLast(1).SequenceEqual(DefaultShell.Words)
+        && ShellText.InterpreterOf(line) is null && ShellText.WithPlaceholders(line) == line
+            ? line
+            : null;
 
     private static SpecNode? Split(SpecNode words) => words.Kind != NodeKind.Text ? null : new(NodeKind.List, words.Mark)
     {

@@ -13,6 +13,9 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
     /// <summary>What a text that stands in place of the list comes to; null, or a null answer: it is refused.</summary>
     public Func<SpecNode, SpecNode?>? Single { get; init; }
 
+    /// <summary>The text that is written in place of a list; null, or a null answer: the list is written.</summary>
+    public Func<ValueList<T>, string?>? AsSingle { get; init; }
+
     /// <summary>A map may stand in place of a list that holds only it.</summary>
     public bool TakesOneMap { get; init; }
 
@@ -58,7 +61,8 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
         return true;
     }
 
-    public override SpecNode Write(ValueList<T> value) => SpecNode.OfList(value.Select(item.Write));
+    public override SpecNode Write(ValueList<T> value) =>
+        AsSingle?.Invoke(value) is { } text ? SpecNode.OfText(text) : SpecNode.OfList(value.Select(item.Write));
 
     public override IEnumerable<string>? Paths(SpecPlace place) => item.Paths(place);
 

@@ -35,6 +35,7 @@ internal static class SetupOf
         };
         return made with
         {
+            ChecksPipes = true,
             Python = setup.Python,
             Extras = [.. setup.Extras ?? []],
             KeyFiles = [.. setup.Key ?? []],

@@ -16,11 +16,15 @@ internal static partial class ShellText
 
     /// <summary>Braces are the shell's: no placeholder is looked for.</summary>
     public static ImmutableArray<string> CommandOf(string script) =>
-        [.. ShellOf(script), script.Replace("${", "$${", StringComparison.Ordinal)];
+        [.. TaskShellOf(script), script.Replace("${", "$${", StringComparison.Ordinal)];
 
     /// <summary>The shell that a program names, or the usual one, up to <c>-c</c>.</summary>
     public static ImmutableArray<string> ShellOf(string program) =>
         [.. IsForShell(program) ? InterpreterOf(program) ?? [Usual] : [Usual], "-c"];
+
+    /// <summary>As <see cref="ShellOf"/>, for a program whose exit code is the outcome of its task.</summary>
+    public static ImmutableArray<string> TaskShellOf(string program) =>
+        InterpreterOf(program) is null ? DefaultShell.Words : ShellOf(program);
 
     /// <summary>Its first line names no other language.</summary>
     public static bool IsForShell(string program) => InterpreterOf(program) is not { } words || words.Any(IsShell);

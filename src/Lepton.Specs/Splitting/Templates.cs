@@ -20,7 +20,7 @@ internal static class Templates
         var capacity = new Capacity(work.Resources?.MilliCpu ?? DefaultMilliCpu, work.Resources?.MemoryBytes ?? DefaultMemoryBytes);
         var command = work.Run is { UsesEntryPoint: true } run
             ? ListOf(run.EntryPointArgs)
-            : BashWords.WithShell(CommandOf(work.Run));
+            : DefaultShell.Resolve(CommandOf(work.Run));
         var template = new TaskTemplate
         {
             Group = task.Name,

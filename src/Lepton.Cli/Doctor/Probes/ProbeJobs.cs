@@ -38,7 +38,9 @@ internal sealed class ProbeJobs(CommandContext context, ProbePlan plan)
 
             // The lowest priority preempts nobody's work in its queue.
             ["priority"] = 0,
-            ["run"] = new JsonObject { ["script"] = script },
+
+            // A probe reports what has failed, so it must continue after that.
+            ["run"] = new JsonObject { ["script"] = $"#!/bin/sh\n{script}" },
             ["resources"] = new JsonObject { ["cpus"] = "500m", ["memory"] = "128MiB" },
             ["placement"] = placement,
             ["retry"] = new JsonObject { ["max"] = 0 },

@@ -38,8 +38,9 @@ internal sealed partial class SkyPilotSetup(Source task, SkyPilotMounts mounts, 
         prelude.AddRange([$"cp -a . {Folder}", $"cd {Folder}", "rm -rf .lepton-*", .. mounts.Prelude(isSetup: true)]);
 
         // SkyPilot continues after a failed command. A setup that lacks its bucket must not.
+        // With an interpreter line, a pipeline has the exit code of its last command, as in SkyPilot.
         if (!mounts.SetupLacksBucket) prelude.Add("set +e");
-        draft.Set("setup.script", string.Join('\n', [.. prelude, rewritten]), setup);
+        draft.Set("setup.script", string.Join('\n', ["#!/bin/bash", .. prelude, rewritten]), setup);
         if (draft.Has("files")) draft.Set("setup.key", Draft.Texts("."));
         ledger.Changed(
             setup,
