@@ -43,24 +43,25 @@ public sealed class KeyBook(RegionId self, IRegionGateway gateway, TimeProvider 
         var asked = time.GetTimestamp();
         if (Good(id, token) is { } known) return known;
         await ReadSince(asked, cancel);         // it may have been made, or made anew, a moment ago
-        if (_pages is null)
-        {
-            throw LeptonException.Of(
-                ProblemCodes.StoreUnavailable,
-                "This server has just started and does not know any keys yet.",
-                "Ask again in a moment.",
-                retryAfter: TimeSpan.FromSeconds(1));
-        }
-
+        if (_pages is null) throw NotRead();
         return Good(id, token) ?? throw Unknown(id, token);
     }
+
+    internal static LeptonException NotRead() => LeptonException.Of(
+        ProblemCodes.StoreUnavailable,
+        "This server has just started and does not know any keys yet.",
+        "Ask again in a moment.",
+        retryAfter: TimeSpan.FromSeconds(1));
 
     /// <summary>Reads what has changed. Where the region gives no answer, what was read before still holds.</summary>
     public Task Read(CancellationToken cancel) => ReadSince(time.GetTimestamp(), cancel);
 
+    /// <summary>The keys that admins have made, also those that have ended; null before the first read.</summary>
+    internal IEnumerable<ApiKey>? Made => _pages?.Keys.Values.Where(key => key.Kind == ApiKeyKind.Key);
+
     /// <summary>Whether an admin has made a key of this name that is still valid.</summary>
-    internal bool HasKeyNamed(string name) => _pages?.Keys.Values
-        .Any(key => key.Name == name && key.Kind == ApiKeyKind.Key && key.IsGood(time.GetUtcNow())) == true;
+    internal bool HasKeyNamed(string name) =>
+        Made?.Any(key => key.Name == name && key.IsGood(time.GetUtcNow())) == true;
 
     public void Dispose() => _reading.Dispose();
 

@@ -14,7 +14,8 @@ internal sealed class ScheduledJobs(
     MachineAsker asker,
     JobIntake intake,
     SubmitChecks checks,
-    BuddyChoice buddies)
+    BuddyChoice buddies,
+    ScheduleKeys keys)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(10);
 
@@ -24,6 +25,11 @@ internal sealed class ScheduledJobs(
         using var limit = new CancellationTokenSource(s_patience, time);
         try
         {
+            if (await keys.Lapsed(order.Spec, limit.Token) is { } why && await Known(order.Job, limit.Token) is null)
+            {
+                return new Refused(RefusalCode.NotAllowed, why);
+            }
+
             var accepted = await Submit(order, limit.Token);
             return new JobAccepted(order.Job, accepted.Tasks, accepted.Replayed);
         }
@@ -38,7 +44,7 @@ internal sealed class ScheduledJobs(
     public async Task<SubmitAccepted> Submit(SubmitScheduled order, CancellationToken cancel)
     {
         var id = order.Job;
-        if (await asker.Find<JobDescription>(Address.Of(id), new DescribeJob(id), cancel) is { } known)
+        if (await Known(id, cancel) is { } known)
         {
             return SubmitTopic.Accepted(id, known.Spec, null, isReplayed: true);
         }
@@ -59,10 +65,12 @@ internal sealed class ScheduledJobs(
     }
 
     /// <exception cref="LeptonException">The job's spec is not valid in the fleet as it is now.</exception>
-    public JobSpec SpecAt(JobSpec schedule, DateTimeOffset due) =>
-        intake.Read(ScheduledSpecs.JobText(schedule, due, directory.RegionIds()), caller).Spec with
-        {
-            Tenant = schedule.Tenant,
-            User = schedule.User,
-        };
+    public JobSpec SpecAt(JobSpec schedule, DateTimeOffset due)
+    {
+        var read = intake.Read(ScheduledSpecs.JobText(schedule, due, directory.RegionIds()), caller).Spec;
+        return DefaultShell.AsAccepted(read, schedule) with { Tenant = schedule.Tenant, User = schedule.User };
+    }
+
+    private Task<JobDescription?> Known(JobId id, CancellationToken cancel) =>
+        asker.Find<JobDescription>(Address.Of(id), new DescribeJob(id), cancel);
 }

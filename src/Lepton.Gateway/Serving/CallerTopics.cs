@@ -16,7 +16,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public AttemptStores Stores => new(state.Directory, state.Time, state.Asker, Settings.Logs, Settings.Series);
 
     public AccessTopic Access => new(
-        caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys, Dependents);
+        caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys, Dependents, Schedules);
 
     public AuditTopic Audit => new(state.Directory, Peers, Own, Settings.Keys);
 
@@ -113,10 +113,13 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         new ServiceMap(state.Directory, Settings));
 
     public ScheduleTopic Schedules => new(
-        caller, state.Time, state.Asker, state.Intake, Owners, Checks, Buddies, ScheduledJobs, ScheduleFinder);
+        caller, state.Time, state.Asker, state.Intake, Owners, Checks, Buddies, ScheduledJobs, ScheduleFinder,
+        ScheduleKeys);
 
     public ScheduledJobs ScheduledJobs => new(
-        caller, state.Directory, state.Time, state.Asker, state.Intake, Checks, Buddies);
+        caller, state.Directory, state.Time, state.Asker, state.Intake, Checks, Buddies, ScheduleKeys);
+
+    private ScheduleKeys ScheduleKeys => new(signedIn, Settings.Keys, state.Time);
 
     public SettingsTopic RegionSettings => new(
         caller, state.Directory, state.Asker, Peers, state.Fleet, Settings.RegionSettings, Dependents);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -8,7 +9,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>Tells callers who they are, and manages API keys.</summary>
 internal sealed class AccessTopic(
     Caller caller, SignedIn? signedIn, RegionDirectory directory, TimeProvider time, MachineAsker asker, KeyBook? keys,
-    Dependents dependents)
+    Dependents dependents, ScheduleTopic schedules)
 {
     public Task<WhoAmI> WhoAmIAsync() => Task.FromResult(new WhoAmI
     {
@@ -50,8 +51,15 @@ internal sealed class AccessTopic(
         var revoked = await asker.Ask<KeyRevoked>(
             Address.Access(directory.Self), new RevokeKey(key, caller.Name), cancel);
         await book.Read(cancel);
-        var hasUserLeft = revoked.Key.Id != signedIn?.Key?.Id && !book.HasKeyNamed(revoked.Key.Name);
-        var warnings = hasUserLeft ? await dependents.OfUser(revoked.Key.Name) : [];
+        var (user, warnings) = (revoked.Key.Name, ImmutableArray<string>.Empty);
+        if (revoked.Key.Kind == ApiKeyKind.Key && !book.HasKeyNamed(user))
+        {
+            warnings = await dependents.Warn(
+                "Paused until somebody resumes it", (names, c) => schedules.PauseLapsed(user, names, c));
+        }
+
+        var hasUserLeft = revoked.Key.Id != signedIn?.Key?.Id && !book.HasKeyNamed(user);
+        if (hasUserLeft) warnings = [.. warnings.Union(await dependents.OfUser(user))];
         return KeyWishes.Of(revoked.Key, time.GetUtcNow()) with { Warnings = warnings.IsEmpty ? null : warnings };
     }
 

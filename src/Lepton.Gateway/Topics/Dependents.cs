@@ -36,7 +36,11 @@ internal sealed class Dependents(
     public Task<ImmutableArray<string>> OfUser(string user) => Warn(
         $"This continues in the name of {user}",
         (names, cancel) => Services(names, (service, _) => service.Owner == user, cancel),
-        (names, cancel) => Schedules(names, null, row => new((row.Spec.User ?? row.ChangedBy) == user), cancel),
+        (names, cancel) => Schedules(
+            names,
+            null,
+            row => new(row.Phase == SchedulePhase.Active && (row.Spec.User ?? row.ChangedBy) == user),
+            cancel),
         async (names, cancel) =>
         {
             var found = await jobs.ListJobsAsync(new JobFilter { User = user, LiveOnly = true }, cancel);
@@ -48,7 +52,8 @@ internal sealed class Dependents(
         (names, cancel) => Services(names, (service, _) => service.Regions.SequenceEqual([region]), cancel),
         (names, cancel) => Schedules(names, null, row => new(row.Id.Owner == region && !row.Id.IsBuddy()), cancel));
 
-    private async Task<ImmutableArray<string>> Warn(
+    /// <summary>Makes a sentence of the names that some searches find.</summary>
+    public async Task<ImmutableArray<string>> Warn(
         string start, params Func<List<string>, CancellationToken, Task>[] searches)
     {
         var (names, warnings) = (new List<string>(), ImmutableArray<string>.Empty);

@@ -14,7 +14,8 @@ internal sealed class ScheduleTopic(
     SubmitChecks checks,
     BuddyChoice buddies,
     ScheduledJobs jobs,
-    ScheduleFinder finder)
+    ScheduleFinder finder,
+    ScheduleKeys keys)
 {
     private const string Endpoint = "schedules";
     private const int MostOfTeam = 100;
@@ -45,7 +46,7 @@ internal sealed class ScheduleTopic(
 
         // The checked templates name the files to keep. Each job lists the objects of a split for itself.
         var groups = spec.Groups.Zip(job.Spec.Groups, (read, pinned) => read with { Template = pinned.Template });
-        spec = spec with { Groups = [.. groups], Priority = job.Spec.Priority };
+        spec = keys.Sign(spec) with { Groups = [.. groups], Priority = job.Spec.Priority };
         var id = JobIds.FromKey(job.Owner, spec.Tenant, Endpoint, spec.Name);
         if (job.HasBuddy) job.Note(await buddies.Prepare(new SubmitJob(id = id.AsBuddy(), spec, ""), cancel));
         var applied = await Change(id, null, spec, cancel);
@@ -74,9 +75,28 @@ internal sealed class ScheduleTopic(
     public async Task<ScheduleDetail> GetScheduleAsync(string name, string? team, CancellationToken cancel) =>
         await Show(await finder.Find(name, team, cancel), cancel);
 
+    /// <summary>Whoever resumes the schedule of a user without a valid key takes it over.</summary>
     public async Task<ScheduleDetail> SetPhaseAsync(
-        string name, string? team, SchedulePhase phase, CancellationToken cancel) =>
-        await Change((await finder.Find(name, team, cancel)).Id, phase, null, cancel);
+        string name, string? team, SchedulePhase phase, CancellationToken cancel)
+    {
+        var row = await finder.Find(name, team, cancel);
+        var isTaken = phase == SchedulePhase.Active && await keys.Lapsed(row.Spec, cancel) is not null;
+        return await Change(row.Id, phase, isTaken ? keys.Sign(row.Spec) with { User = caller.Name } : null, cancel);
+    }
+
+    /// <summary>Pauses the schedules of a user who has no valid key left, and names them.</summary>
+    /// <remarks>One that this does not reach pauses itself at its next due time.</remarks>
+    public async Task PauseLapsed(string user, List<string> paused, CancellationToken cancel)
+    {
+        foreach (var row in (await finder.List(null, cancel)).Rows)
+        {
+            if (row.Phase != SchedulePhase.Active || (row.Rule.KeyName ?? row.Spec.User) != user) continue;
+            if (await keys.Lapsed(row.Spec, cancel) is null) continue;
+            var pause = new ChangeSchedule(row.Id, row.Version, caller.Name, SchedulePhase.Paused);
+            if (await asker.Try<ScheduleDescription>(ScheduleIds.AddressOf(row.Id), pause, cancel) is null) continue;
+            paused.Add($"schedule {row.Spec.Tenant}/{row.Spec.Name}");
+        }
+    }
 
     public async Task<SubmitAccepted> RunScheduleAsync(string name, string? team, string? key, CancellationToken cancel)
     {

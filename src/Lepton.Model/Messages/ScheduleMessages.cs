@@ -27,6 +27,7 @@ internal sealed record ScheduleDescription([property: Id(0)] ScheduleRow? Row) :
 internal sealed record NoteManualRun([property: Id(0)] JobId Job, [property: Id(1)] string By) : Message;
 
 /// <summary>Asks the host of a schedule to submit a job. Replies as <see cref="SubmitJob"/> does.</summary>
+/// <remarks><see cref="RefusalCode.NotAllowed"/> pauses the schedule: its user has no valid key left.</remarks>
 [GenerateSerializer, Immutable, Alias("SubmitScheduled")]
 internal sealed record SubmitScheduled(
     [property: Id(0)] JobId Job, [property: Id(1)] JobSpec Spec, [property: Id(2)] DateTimeOffset DueAt) : Message;

@@ -33,4 +33,9 @@ internal sealed record ScheduleRule(
 
     /// <summary>A due time that is less late is not missed. A restart or a takeover fits into this time.</summary>
     [Id(4)] public TimeSpan MissedAfter { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// The user whose API key has submitted the spec. Empty if the caller had no such key; null if 0.6.0 has stored it.
+    /// </summary>
+    [Id(2000)] public string? KeyName { get; init; }
 }

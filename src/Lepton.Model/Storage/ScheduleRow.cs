@@ -79,8 +79,9 @@ internal sealed record ScheduleRow : Row
     /// <summary>Why its latest due times have no job; null: it works.</summary>
     [Id(860)] public ScheduleFailure? Failure { get; init; }
 
+    /// <summary>A person's pause ends a failure. A schedule that has paused itself counts as failing.</summary>
     public string? FailureReason =>
-        Phase != SchedulePhase.Active ? null : Problem is null ? Failure?.Reason : ScheduleFailure.Blocked;
+        Phase != SchedulePhase.Active || Problem is null ? Failure?.Reason : ScheduleFailure.Blocked;
 
     public ScheduleRule Rule => Spec.Schedule!;
 

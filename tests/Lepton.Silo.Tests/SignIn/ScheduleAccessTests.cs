@@ -55,15 +55,55 @@ public sealed class ScheduleAccessTests(SignedInFleet fleet) : IClassFixture<Sig
         var lepton = await Of("audio");
         await lepton.SetSecretAsync(new NewSecret { Name = "token", Value = "value" });
         var row = (await RowOf(await lepton.ApplyScheduleAsync(Spec + "  secrets: {TOKEN: token}")))!;
-        Task<Reply> Due(int day) => Get<ScheduledSubmitter>()(
-            new(ScheduleIds.JobAt(row.Id, row.ChangedAt.AddDays(day)), row.Spec, row.ChangedAt.AddDays(day)));
 
-        var accepted = Assert.IsType<JobAccepted>(await Due(1));
+        var accepted = Assert.IsType<JobAccepted>(await Due(row, 1));
         await lepton.RemoveSecretAsync("token");
 
         Assert.Equal("leap", (await lepton.GetJobAsync($"{accepted.Job}")).Name);
-        Assert.Equal(accepted with { Replayed = true }, await Due(1));
-        Assert.Contains("has no secret 'token'", Assert.IsType<Refused>(await Due(2)).Text);
+        Assert.Equal(accepted with { Replayed = true }, await Due(row, 1));
+        Assert.Contains("has no secret 'token'", Assert.IsType<Refused>(await Due(row, 2)).Text);
+    }
+
+    [Fact]
+    public async Task A_schedule_pauses_with_the_last_key_of_who_wrote_it_and_a_teammate_takes_it_over()
+    {
+        var (owner, mate) = (fleet.As(fleet.OwnerKey(East)), await Of("left"));
+        var first = await fleet.Key("submitter", "left");
+        var second = await owner.CreateKeyAsync(
+            new() { Rotates = first.Key.Id, Name = first.Key.Name, Role = "submitter", Team = "left" });
+        await mate.ApplyScheduleAsync(Spec);
+        var row = (await RowOf(await fleet.As(first.Token).ApplyScheduleAsync(Spec + "  env: {A: b}")))!;
+
+        Assert.Null((await owner.RevokeKeyAsync(first.Key.Id)).Warnings);
+        Assert.IsType<JobAccepted>(await Due(row, 1));
+        var revoked = await owner.RevokeKeyAsync(second.Key.Id);
+
+        Assert.Contains("Paused until somebody resumes it: schedule left/leap.", revoked.Warnings!.Value);
+        Assert.Equal("Paused", (await mate.GetScheduleAsync("leap")).State);
+        Assert.True(await Due(row, 1) is JobAccepted { Replayed: true });
+        Assert.Equal(RefusalCode.NotAllowed, Assert.IsType<Refused>(await Due(row, 2)).Code);
+        Assert.IsType<JobAccepted>(await Due((await RowOf(await mate.ResumeScheduleAsync("leap")))!, 3));
+    }
+
+    [Theory]
+    [InlineData("forgotten", null, false)]
+    [InlineData("", "revoked", true)]
+    [InlineData(null, "revoked", false)]
+    [InlineData(null, "of-an-issuer", true)]
+    public async Task Only_a_user_who_had_a_key_can_lose_the_last_one(string? keyName, string? user, bool isAccepted)
+    {
+        var (owner, key) = (fleet.As(fleet.OwnerKey(East)), await fleet.Key("submitter", "gone"));
+        await owner.RevokeKeyAsync(key.Key.Id);
+        var name = $"s{Guid.NewGuid():N}";
+        var row = (await RowOf(await owner.ApplyScheduleAsync(Spec.Replace("leap", name))))!;
+        Assert.Equal("", row.Rule.KeyName);
+
+        var spec = row.Spec with
+        {
+            User = user == "revoked" ? key.Key.Name : user, Schedule = row.Rule with { KeyName = keyName },
+        };
+
+        Assert.Equal(isAccepted, await Due(row with { Spec = spec }, 1) is JobAccepted);
     }
 
     [Fact]
@@ -105,6 +145,9 @@ public sealed class ScheduleAccessTests(SignedInFleet fleet) : IClassFixture<Sig
         await Eventually("both regions", async () => (await lepton.ListSchedulesAsync()).Missing is null);
         return lepton;
     }
+
+    private Task<Reply> Due(ScheduleRow row, int day) => Get<ScheduledSubmitter>()(
+        new(ScheduleIds.JobAt(row.Id, row.ChangedAt.AddDays(day)), row.Spec, row.ChangedAt.AddDays(day)));
 
     private async Task<ScheduleRow?> RowOf(ScheduleDetail schedule) =>
         (await Get<IRegionStore>().Read(ScheduleRow.Prefix + schedule.Id, default))?.Value.Row as ScheduleRow;

@@ -144,6 +144,11 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
         }
 
         _row = _row with { Submitting = null };
+        if (reply is Refused { Code: RefusalCode.NotAllowed } && _row.Phase == SchedulePhase.Active)
+        {
+            _row = _row with { Phase = SchedulePhase.Paused, Failure = null };
+        }
+
         Record(run, now, effects);
         return true;
     }
@@ -190,7 +195,8 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
             && (row.Rule.Cron, row.Rule.TimeZone) == (rule.Cron, rule.TimeZone);
         if (!continues && now.At > row.DecidedUntil) row = row with { DecidedUntil = now.At };
         if (change.Phase == SchedulePhase.Removed) row = row with { Submitting = null, Runs = [] };
-        if (change.Phase != SchedulePhase.Active) row = row with { Failure = null };
+        var isResumed = row.Phase != SchedulePhase.Active && change.Phase == SchedulePhase.Active;
+        if (change.Phase != SchedulePhase.Active || isResumed) row = row with { Failure = null };
         row = row with { Spec = spec, Phase = change.Phase, Problem = ZoneProblem(rule) };
         Save(row with { Version = version + 1, ChangedAt = now.At, ChangedBy = change.By }, effects);
         return new ScheduleDescription(_row);

@@ -138,6 +138,24 @@ public sealed class ScheduleMachineTests
     }
 
     [Fact]
+    public void A_schedule_whose_user_has_left_pauses_itself_and_is_failing_until_it_is_resumed()
+    {
+        _schedule.Agrees = _ => new Refused(RefusalCode.NotAllowed, "ada has no valid key left.");
+        Change(s_hourly);
+
+        Pass(60).Restart();
+        Pass(180);
+
+        Assert.Equal((1, SchedulePhase.Paused, "refused"), (Submits.Count, Row.Phase, Row.FailureReason));
+        Assert.EndsWith("ada has no valid key left.", Assert.Single(_schedule.Told).Text);
+        _schedule.Agrees = _ => s_accepted;
+        Change(s_hourly);
+        Assert.Null(Row.FailureReason);
+        Pass(60);
+        Assert.Equal(ScheduledRunPhase.Submitted, Row.Runs[0].Phase);
+    }
+
+    [Fact]
     public void An_unanswered_submit_blocks_the_schedule_and_does_not_outlast_a_long_pause()
     {
         _schedule.Agrees = _ => new Unanswered("The bucket is silent.");
