@@ -55,7 +55,7 @@ retention:
   audit: 90d                       # who did what
   auditEntries: 200000
   sweepEvery: 10m
-# signIn:                          # callers show API keys; left out: whoever can log in to this machine may do everything
+# signIn:                          # callers show API keys; left out: only root and the silo's user are served
 #   required: true
 log: error                         # error, warning, information, debug
 

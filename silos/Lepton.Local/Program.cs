@@ -69,7 +69,8 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
         await fleet.Start(stop);
         AnsiConsole.MarkupLineInterpolated($" Dashboard {fleet.Regions[0].Configuration.Http}   Ctrl-C stops");
         AnsiConsole.MarkupLineInterpolated(
-            $" API {fleet.Regions[0].Configuration.Http}api/v1 (no authentication, this machine only)");
+            $" API {fleet.Regions[0].Configuration.Http}api/v1 (only for you and root, on this machine)");
+        Console.WriteLine($" {fleet.Regions[0].OwnerLinkLine}");
         var succeeded = !options.RunSample || await RunSample(fleet, options, stop);
         var export = CheckoutCommandLine.Export(
             AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory(), fleet.Regions[0].Configuration.Http);

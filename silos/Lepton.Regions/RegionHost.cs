@@ -12,6 +12,7 @@ using Lepton.Hosting.Pools;
 using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
 using Lepton.Links;
+using Lepton.Linux;
 using Lepton.Regions.Releases;
 using Lepton.Regions.Secrets;
 using Lepton.Regions.Serving;
@@ -60,6 +61,11 @@ public sealed class RegionHost : IAsyncDisposable
         .. NetworkStore.Notes(Configuration),
         .. _signIn.Note is { } adopted ? [adopted] : Array.Empty<string>(),
     ];
+
+    /// <summary>The line that gives its owner the link to a region without sign-in; null: it needs none.</summary>
+    public string? OwnerLinkLine => Configuration is { IsSeatOnly: false, SignIn: not { Required: true } }
+        ? OwnerLink.Line(Configuration.Http)
+        : null;
 
     /// <summary>Completes when the fleet has another sign-in than the region. Start it anew then.</summary>
     public Task NeedsSignIn => _signIn.Found;
@@ -281,6 +287,9 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService(provider => provider.GetRequiredService<NewStoreWatch>());
         }
 
+        var hasSignIn = configuration.SignIn is { Required: true };
+        services.AddSingleton(new SiloAccess(hasSignIn, MachineUser.NameOf(ConnectionOwner.Own)));
+        if (!hasSignIn) services.AddTransient<IStartupFilter, OwnerGuard>();
         if (!configuration.IsSeatOnly) services.AddDoor(configuration);
         services.AddLeptonApi();
         services.AddSingleton<Api.Guarding.OpenShare>(
@@ -381,7 +390,7 @@ public sealed class RegionHost : IAsyncDisposable
             }
             else
             {
-                silo.PassOverKeys();
+                silo.AdmitOwner(configuration);
             }
 
             // A region reads all its live rows when it begins. What takes longer is given up and begun anew, so it would never end: the default is 30 s.

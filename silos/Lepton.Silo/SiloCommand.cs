@@ -178,6 +178,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
             ? $"Lepton.Silo {Version} votes as witness {configuration.Region} (pid {Environment.ProcessId})."
             : $"Lepton.Silo {Version} serves region {configuration.Region} (pid {Environment.ProcessId}). "
                 + Places(configuration));
+        if (region.OwnerLinkLine is { } link) await output.WriteLineAsync(link);
         await output.FlushAsync(CancellationToken.None);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, region.Stopping);
         var lost = region.LostCommits;

@@ -13,7 +13,7 @@ public sealed record Caller(TenantId Team, string Name, ImmutableArray<string> R
     /// <summary>The role that sees and changes the work of every team.</summary>
     public const string Operator = "operator";
 
-    /// <summary>Whoever reaches a server without sign-in, which listens on its own machine only: one team for all, everything allowed.</summary>
+    /// <summary>The owner of a server without sign-in: one team for all, everything allowed.</summary>
     public static readonly Caller Local = new(TenantId.Default, "local", [Operator]);
 
     /// <summary>The only queues whose jobs it may submit and change; empty: all.</summary>

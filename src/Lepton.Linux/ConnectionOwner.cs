@@ -6,7 +6,7 @@ using System.Text;
 namespace Lepton.Linux;
 
 /// <summary>Whose program is at the other end of a TCP connection within this machine.</summary>
-/// <remarks>The kernel tells it in <c>/proc/net/tcp</c> and <c>tcp6</c>.</remarks>
+/// <remarks>Where the kernel has no <c>sock_diag</c>, it tells it in <c>/proc/net/tcp</c> and <c>tcp6</c>.</remarks>
 public static partial class ConnectionOwner
 {
     private const int LocalAddress = 1;
@@ -26,7 +26,10 @@ public static partial class ConnectionOwner
     /// <param name="near">This end.</param>
     /// <param name="far">The other end.</param>
     public static uint? Of(IPEndPoint near, IPEndPoint far) =>
-        Find("/proc/net/tcp", near, far) ?? Find("/proc/net/tcp6", near, far);
+        SocketDiagnosis.UserOf(far, near) ?? Find("/proc/net/tcp", near, far) ?? Find("/proc/net/tcp6", near, far);
+
+    /// <summary>Whether that is root, or the user of this process.</summary>
+    internal static bool IsOwnOrRoot(uint? user) => user == 0 || user == Own;
 
     /// <summary>The same, out of the text of one such table.</summary>
     public static uint? In(string table, IPEndPoint near, IPEndPoint far)

@@ -44,6 +44,22 @@ public sealed class ConnectionOwnerTests
         Assert.Null(ConnectionOwner.Of(near, far));
     }
 
+    /// <summary>Only <c>sock_diag</c> tells such a socket from a closed one, so this shows that it answers.</summary>
+    [Fact]
+    public void Knows_a_program_that_has_sent_all_and_still_listens()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var client = new TcpClient();
+        client.Connect((IPEndPoint)listener.LocalEndpoint);
+        using var accepted = AcceptFrom(listener, client);
+
+        client.Client.Shutdown(SocketShutdown.Send);
+
+        var user = ConnectionOwner.Of((IPEndPoint)accepted.LocalEndPoint!, (IPEndPoint)accepted.RemoteEndPoint!);
+        Assert.Equal(ConnectionOwner.Own, user);
+    }
+
     /// <summary>A client of another test may still call this port, if its server had the port before.</summary>
     private static Socket AcceptFrom(TcpListener listener, TcpClient client)
     {

@@ -18,6 +18,8 @@ internal sealed class HttpsDoor(RegionHost region) : IAsyncDisposable
 
     public Uri Address => region.Configuration.Public!;
 
+    public RegionConfiguration Configuration => region.Configuration;
+
     public string DataFolder => region.Configuration.DataFolder;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -43,7 +43,9 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
 
         // The time on the way counts only in a large region, where a few slow agents cannot shrink the window.
         _beatDueAt = reply is LeaseReply { ReturnWithin.Ticks: > 0 } lease ? now + lease.NextBeat : null;
-        return reply;
+        return reply is LeaseReply given && Host.Access is { } access
+            ? given with { HasSignIn = access.HasSignIn, SiloUser = access.User }
+            : reply;
     }
 
     public Task<NodeActivity?> Activity() => Task.FromResult((Machine as NodeMachine)?.Activity());

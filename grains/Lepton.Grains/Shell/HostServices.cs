@@ -24,4 +24,9 @@ internal sealed record HostServices(
     ScheduledSubmitter? SubmitScheduled = null,
     JoinedClusters? JoinedClusters = null,
     Func<RegionCertificate>? Certificate = null,
-    Func<ImmutableArray<StoreReport>>? Buckets = null);
+    Func<ImmutableArray<StoreReport>>? Buckets = null,
+    SiloAccess? Access = null);
+
+/// <summary>What agents must know of a silo to choose the users of tasks.</summary>
+/// <param name="User">See <see cref="LeaseReply.SiloUser"/>.</param>
+internal sealed record SiloAccess(bool HasSignIn, string User);

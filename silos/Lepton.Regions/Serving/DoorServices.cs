@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Lepton.Api.Guarding;
+using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Door;
 using Lepton.Grains.Telemetry;
@@ -82,6 +83,9 @@ internal static class DoorServices
                 services.GetRequiredService<TimeProvider>())
             {
                 Drain = services.GetRequiredService<CallDrain>(),
+                NotOwner = http => LocalCaller.IsStranger(http)
+                    ? new DoorRefusal(403, ProblemCodes.NotAllowed, LocalCaller.Rule, LocalCaller.Remedy)
+                    : null,
             };
             var charges = services.GetRequiredService<CallCharges>();
             app.Use(new ServiceDoor(book, new ServiceMeters(meter, book), charges, tools).Invoke);

@@ -1,4 +1,5 @@
 using Lepton.Api;
+using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Contracts;
 using Microsoft.AspNetCore.Builder;
@@ -29,7 +30,8 @@ internal sealed class RegionsForCallers(RegionDirectory directory, bool hasSignI
     private IEnumerable<RegionEndpoint> Others => directory.Regions
         .Where(region => region.Region != directory.Self && (hasSignIn || region.Http.Scheme == Uri.UriSchemeHttp));
 
-    private bool MayKnow(HttpContext http) => !hasSignIn || http.User.Identity?.IsAuthenticated == true;
+    private bool MayKnow(HttpContext http) =>
+        hasSignIn ? http.User.Identity?.IsAuthenticated == true : !LocalCaller.IsStranger(http);
 
     private void Name(HttpContext http)
     {

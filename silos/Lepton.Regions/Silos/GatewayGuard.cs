@@ -3,11 +3,12 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Text;
 using Lepton.Api;
+using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Hosting;
-using Lepton.Linux;
+using Lepton.Regions.SignIn;
 using Microsoft.AspNetCore.Connections;
 
 namespace Lepton.Regions.Silos;
@@ -24,7 +25,8 @@ namespace Lepton.Regions.Silos;
 /// </remarks>
 internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfiguration region, RegionGateways gateways)
 {
-    private const uint Root = 0;
+    private const string NotOwner =
+        $"{LocalCaller.Rule} If it is yours, use the token of the owner's link that it has printed as the key.\n";
 
     private static readonly TimeSpan s_speakWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_judgeEvery = TimeSpan.FromSeconds(1);
@@ -33,13 +35,21 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
     public static Task AtSiloPort(ConnectionContext connection, ConnectionDelegate next) =>
         IsOwners(connection) ? next(connection) : Task.CompletedTask;
 
-    /// <summary>Where nobody signs in, everybody comes in, and a key that is shown says nothing.</summary>
-    public static async Task AtOpenGateway(ConnectionContext connection, ConnectionDelegate next, RegionGateways own)
+    /// <summary>Where nobody signs in, only the owner comes in. Any key but that of the link says nothing.</summary>
+    public static async Task AtOwnersGateway(ConnectionContext connection, ConnectionDelegate next, RegionGateways own)
     {
         using var limit = new CancellationTokenSource(s_speakWithin);
         var said = await TakeLine(connection.Transport.Input, limit.Token);
-        if (IsQuestion(said)) await Answer(connection, $"\n{own.Api(false)}\n\n{own.List(false)}\n", limit.Token);
-        else await next(connection);
+        var isOwner = IsOwners(connection) || OwnerLink.Admits(said?[GatewayPass.Show.Length..].Trim());
+        if (IsQuestion(said))
+        {
+            var answer = isOwner ? $"\n{own.Api(false)}\n\n{own.List(false)}\n" : NotOwner;
+            await Answer(connection, answer, limit.Token);
+        }
+        else if (isOwner)
+        {
+            await next(connection);
+        }
     }
 
     public async Task AtGateway(ConnectionContext connection, ConnectionDelegate next)
@@ -70,9 +80,7 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
     }
 
     private static bool IsOwners(ConnectionContext connection) =>
-        connection is { LocalEndPoint: IPEndPoint near, RemoteEndPoint: IPEndPoint far }
-        && ConnectionOwner.Of(near, far) is { } user
-        && (user == Root || user == ConnectionOwner.Own);
+        OwnerGuard.IsOwners(connection.LocalEndPoint, connection.RemoteEndPoint);
 
     /// <summary>A key that is revoked or expires ends what it has opened.</summary>
     private async Task EndWithKey(ConnectionContext connection, string? key, Task served)

@@ -18,11 +18,15 @@ internal static class SiloGuards
         silo.Configure<SiloConnectionOptions>(options => Guard(options, region));
     }
 
-    /// <summary>For a region where nobody signs in: programs that show a key come in like others.</summary>
-    public static void PassOverKeys(this ISiloBuilder silo) => silo.Configure<SiloConnectionOptions>(
-        options => options.ConfigureGatewayInboundConnection(
-            port => port.Use(next => connection => GatewayGuard.AtOpenGateway(
-                connection, next, port.ApplicationServices.GetRequiredService<RegionGateways>()))));
+    /// <summary>For a region where nobody signs in.</summary>
+    public static void AdmitOwner(this ISiloBuilder silo, RegionConfiguration region) =>
+        silo.Configure<SiloConnectionOptions>(options =>
+        {
+            options.ConfigureGatewayInboundConnection(
+                port => port.Use(next => connection => GatewayGuard.AtOwnersGateway(
+                    connection, next, port.ApplicationServices.GetRequiredService<RegionGateways>())));
+            GuardSiloPort(options, region);
+        });
 
     private static void Guard(SiloConnectionOptions options, RegionConfiguration region)
     {
@@ -36,6 +40,11 @@ internal static class SiloGuards
                 services.GetRequiredService<RegionGateways>()));
             port.Use(next => connection => guard.Value.AtGateway(connection, next));
         });
+        GuardSiloPort(options, region);
+    }
+
+    private static void GuardSiloPort(SiloConnectionOptions options, RegionConfiguration region)
+    {
         var showCertificates = region is { Cluster: not null, Public: not null };
         if (!showCertificates)
         {

@@ -42,7 +42,8 @@ internal static class HealthEndpoints
 
     /// <summary>Where callers sign in, whoever has not learns whether the process lives and can serve, and no more.</summary>
     private static bool MayKnow(HttpContext http) =>
-        http.User.Identity?.IsAuthenticated == true || http.RequestServices.GetService<ICallers>() is null;
+        http.User.Identity?.IsAuthenticated == true
+        || (http.RequestServices.GetService<ICallers>() is null && !LocalCaller.IsStranger(http));
 
     private static async Task<IResult> Ready(HttpContext http, CancellationToken cancel)
     {

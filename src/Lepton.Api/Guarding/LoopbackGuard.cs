@@ -30,7 +30,10 @@ internal sealed class LoopbackGuard(RequestDelegate next)
                 "Ask from the machine itself (127.0.0.1), for example through an SSH tunnel.");
         }
 
-        return PageGuard.Refusal(request, [.. Hosts.Select(host => new Site("http", host, connection.LocalPort))]);
+        var hasLink = context.Features.Get<LocalCaller>() == LocalCaller.WithLink;
+        var port = hasLink ? request.Host.Port ?? 80 : connection.LocalPort;
+        return LocalCaller.Refusal(context)
+            ?? PageGuard.Refusal(request, [.. Hosts.Select(host => new Site("http", host, port))]);
     }
 
     private static bool IsLoopback(IPAddress? address) => address is not null && IPAddress.IsLoopback(address);

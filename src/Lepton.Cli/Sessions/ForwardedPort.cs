@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Links;
+using Lepton.Linux;
 
 namespace Lepton.Cli.Sessions;
 
@@ -41,6 +43,7 @@ internal sealed class ForwardedPort : IDisposable
             try
             {
                 tcp.NoDelay = true;
+                RequireOwnUser(tcp);
                 using var session = await connect(cancel);
                 said = "";
                 await PortSplice.Run(tcp, session, cancel);
@@ -59,4 +62,14 @@ internal sealed class ForwardedPort : IDisposable
     }
 
     public void Dispose() => _listener.Dispose();
+
+    /// <summary>The port lends the caller's key. Where the kernel names nobody, as in WSL, it cannot judge.</summary>
+    private static void RequireOwnUser(Socket tcp)
+    {
+        if (!OperatingSystem.IsLinux()) return;
+        var user = ConnectionOwner.Of((IPEndPoint)tcp.LocalEndPoint!, (IPEndPoint)tcp.RemoteEndPoint!);
+        if (user is null || ConnectionOwner.IsOwnOrRoot(user)) return;
+        throw LeptonException.Of(
+            ProblemCodes.NotAllowed, $"Refused a connection of Unix user {user}: the port is only for you and root.");
+    }
 }

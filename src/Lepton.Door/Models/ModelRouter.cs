@@ -14,7 +14,7 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
 
     private static readonly TimeSpan s_longestListing = TimeSpan.FromSeconds(2);
 
-    private readonly DoorGuard _guard = new(tools.Region, tools.Keys);
+    private readonly DoorGuard _guard = new(tools.Region, tools.Keys, tools.NotOwner);
 
     public static bool Takes(PathString path) => path.StartsWithSegments(Prefix, StringComparison.Ordinal);
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Lepton.Door;
 
 /// <summary>Decides who may call a service, and keeps Lepton's credentials from its replicas.</summary>
-internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys)
+internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys, Func<HttpContext, DoorRefusal?> notOwner)
 {
     /// <summary>The prefix binds the cookie to its host, so that no other service can set it.</summary>
     public const string Cookie = "__Host-lepton-service";
@@ -39,6 +39,7 @@ internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys)
         if (keys is null)
         {
             if (request.IsHttps) throw NoSignIn();
+            if (notOwner(context) is { } refusal) throw refusal;
             if (IsForeignPage(request) && !CrossOrigin.IsListed(request, rules)) throw ForbiddenOrigin();
             return default;
         }
@@ -59,7 +60,7 @@ internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys)
         {
             if (request.IsHttps) return new Caller { Refusal = NoSignIn() };
             RequireLocalHost(request, AddressKind.Path);
-            return default;
+            return new Caller { Refusal = notOwner(context) };
         }
 
         if (TakeToken(headers, own) is not { } token) return new Caller { Refusal = NoKey() };
@@ -99,6 +100,7 @@ internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys)
     {
         // A page under a name that its own DNS points at this machine could send the header.
         if (!context.Request.IsHttps) RequireLocalHost(context.Request, AddressKind.Hop);
+        if (notOwner(context) is { } refusal) throw refusal;
         var isRegion = context.Request.IsHttps
             ? region.IsRegion(context)
             : keys is null || (await keys.Find(token, context.RequestAborted)).Role == AccessRole.Machine;

@@ -16,6 +16,9 @@ internal sealed record CallTools(IHttpForwarder Forwarder, IDoorRegion Region, I
 
     public CallDrain Drain { get; init; } = new(Time);
 
+    /// <summary>Without sign-in, gives the refusal for a local caller who does not own the region.</summary>
+    public Func<HttpContext, DoorRefusal?> NotOwner { get; init; } = static _ => null;
+
     /// <summary>The memory for the bodies that the OpenAI address reads.</summary>
     public BodyMemory ModelBodies { get; init; } = new(512L << 20);
 }

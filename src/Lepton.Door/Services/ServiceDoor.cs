@@ -11,7 +11,7 @@ namespace Lepton.Door;
 /// </summary>
 internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCharges charges, CallTools tools)
 {
-    private readonly DoorGuard _guard = new(tools.Region, tools.Keys);
+    private readonly DoorGuard _guard = new(tools.Region, tools.Keys, tools.NotOwner);
     private readonly BrowserSignIn? _browsers = tools.Keys is { } keys ? new(keys) : null;
     private readonly ModelRouter _models = new(book, tools);
 

@@ -283,6 +283,12 @@ public sealed record LeaseReply(
 
     /// <summary>The keys of inputs that the agent removes from its cache as soon as no attempt uses them.</summary>
     [Id(1750)] internal ImmutableArray<string> DroppedInputs { get; init; }
+
+    /// <summary>Whether the region requires sign-in now; null: the silo does not say.</summary>
+    [Id(1900)] internal bool? HasSignIn { get; init; }
+
+    /// <summary>The Unix user of the silo together with its machine, as <c>UID@BOOT</c>.</summary>
+    [Id(1901)] internal string? SiloUser { get; init; }
 }
 
 /// <summary>To a node: tell me your record. Replies <see cref="NodeDescription"/> or <see cref="Refused"/> (NotFound).</summary>

@@ -7,7 +7,12 @@
 #include <limits.h>
 #include <linux/bpf.h>
 #include <linux/fs.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <malloc.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
@@ -352,6 +357,35 @@ SAME(MountCalls_Slave, MS_SLAVE)
 SAME(MountCalls_Detach, MNT_DETACH)
 
 SAME(SharedMemory_Private, S_IRWXU)
+
+struct diag_request { struct nlmsghdr head; struct inet_diag_req_v2 body; };
+struct diag_answer { struct nlmsghdr head; struct inet_diag_msg body; };
+SAME(SocketDiagnosis_Netlink, AF_NETLINK)
+SAME(SocketDiagnosis_RawAndCloseOnExec, SOCK_RAW | SOCK_CLOEXEC)
+SAME(SocketDiagnosis_Diagnosis, NETLINK_SOCK_DIAG)
+SAME(SocketDiagnosis_DoNotWait, MSG_DONTWAIT)
+SAME(SocketDiagnosis_Inet, AF_INET)
+SAME(SocketDiagnosis_Inet6, AF_INET6)
+SAME(SocketDiagnosis_Tcp, IPPROTO_TCP)
+SAME(SocketDiagnosis_Listening, TCP_LISTEN)
+SAME(SocketDiagnosis_ByFamily, SOCK_DIAG_BY_FAMILY)
+SAME(SocketDiagnosis_IsRequest, NLM_F_REQUEST)
+SAME(SocketDiagnosis_OwnAddress, offsetof(struct diag_request, body.id.idiag_src))
+SAME(SocketDiagnosis_PeerAddress, offsetof(struct diag_request, body.id.idiag_dst))
+SAME(SocketDiagnosis_Request, sizeof(struct diag_request))
+FIELD(SocketDiagnosis_Request_Length, struct diag_request, head.nlmsg_len)
+FIELD(SocketDiagnosis_Request_Type, struct diag_request, head.nlmsg_type)
+FIELD(SocketDiagnosis_Request_Flags, struct diag_request, head.nlmsg_flags)
+FIELD(SocketDiagnosis_Request_Family, struct diag_request, body.sdiag_family)
+FIELD(SocketDiagnosis_Request_Protocol, struct diag_request, body.sdiag_protocol)
+FIELD(SocketDiagnosis_Request_OwnPort, struct diag_request, body.id.idiag_sport)
+FIELD(SocketDiagnosis_Request_PeerPort, struct diag_request, body.id.idiag_dport)
+FIELD(SocketDiagnosis_Request_Cookie, struct diag_request, body.id.idiag_cookie)
+SAME(SocketDiagnosis_Answer, sizeof(struct diag_answer))
+FIELD(SocketDiagnosis_Answer_Type, struct diag_answer, head.nlmsg_type)
+FIELD(SocketDiagnosis_Answer_State, struct diag_answer, body.idiag_state)
+FIELD(SocketDiagnosis_Answer_User, struct diag_answer, body.idiag_uid)
+FIELD(SocketDiagnosis_Answer_Inode, struct diag_answer, body.idiag_inode)
 
 SAME(Spawn_DefaultSignals, POSIX_SPAWN_SETSIGDEF)
 SAME(Spawn_SignalMask, POSIX_SPAWN_SETSIGMASK)
