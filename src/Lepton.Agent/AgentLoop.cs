@@ -56,6 +56,9 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     /// <summary>Told of each heartbeat that the region has answered with a lease.</summary>
     public Action<LeaseReply> Leased { get; init; } = static _ => { };
 
+    /// <summary>Awaited before a lease is obeyed. If it fails, the heartbeat counts as unanswered.</summary>
+    public Func<LeaseReply, Task> BeforeLease { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>Asked after each step whether to end for a reason outside of the machine.</summary>
     public Func<AgentExit?> EndAnyway { get; init; } = static () => null;
 
@@ -123,6 +126,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public void Sampled(ImmutableArray<DeviceLoad> loads) => Post((_, fx) => _machine.Swept(loads, fx));
 
     public void Respecified(NodeSpec spec) => Post((_, fx) => _machine.Respecify(spec, fx));
+
+    public void Isolates(TeamIsolation isolation) => Post((_, fx) => _machine.Isolates(isolation, fx));
 
     public void FollowCluster(ClusterOffer offer) =>
         Post((_, fx) => _machine.FollowCluster(offer.Capacity, offer.Labels, offer.Taints, offer.Load, fx));
@@ -292,7 +297,12 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
             try
             {
                 var reply = await _link.Beat(beat, CancellationToken.None);
-                if (reply is LeaseReply lease) Leased(lease);
+                if (reply is LeaseReply lease)
+                {
+                    await BeforeLease(lease);
+                    Leased(lease);
+                }
+
                 var isReplaced = reply is Stale { What: "incarnation" };
                 if (isReplaced) AgentEvents.Replaced(_log, beat.Node);        // before it ends
                 Post((now, fx) =>

@@ -108,7 +108,8 @@ internal static class AgentProcess
         using var series = way.OpenData(ofSeries: true);
         var limits = new LogLimits();
         var cgroups = enforced.Cgroups;
-        var teams = await TeamGate.Open(options.Teams, options.StateFolder, way.JoinedWithSignIn, log);
+        var policy = new TeamPolicy(options.Teams, options.StateFolder, log);
+        var teams = await TeamGate.Open(options.Teams.Only, policy, way.JoinedWithSignIn);
         // The keeper starts while the rest is made ready. Pods need none.
         var keeper = options.Pods is null ? keepers.Begin() : Task.CompletedTask;
         using var pods = options.Pods is null ? null : Pods(options, deadline, clock, log);
@@ -171,7 +172,7 @@ internal static class AgentProcess
             CachedInputs = parts.Cache.Keys,
             CacheBytes = cacheLimits.SizeBytes,
             Teams = teams.Only,
-            TeamIsolation = teams.Isolation,
+            TeamIsolation = teams.Mode.Isolation,
         };
         bare = bare with { Abilities = [.. bare.Abilities, .. options.Volumes.SelectMany(volume => volume.Abilities)] };
         var machine = new AgentMachine(options.Node, Incarnation.Next(options.StateFolder), devices.Picture.In(bare), s_settings);
@@ -187,6 +188,8 @@ internal static class AgentProcess
         AttemptHost? host = null;
         TunnelDialer? dialer = null;
         var hasJoined = false;
+        var told = teams.Mode;
+        parts.Conditions.Set(NodeConditionKind.Processes, told.Refusal, nameof(TeamGate));
         AgentLoop loop = null!;
         loop = new AgentLoop(machine, way.Link, deadline.Renew, clock, log)
         {
@@ -197,6 +200,7 @@ internal static class AgentProcess
                 devices.Troubled(troubled);
                 BackgroundTask.Observe(checks.AfterRepairs(troubled));
             },
+            BeforeLease = FollowSignIn,
             Leased = lease =>
             {
                 if (!hasJoined) Systemd.SetStatus($"joined as {options.Node}");
@@ -250,7 +254,8 @@ internal static class AgentProcess
             BackgroundTask.Supervise(stop => end.Watch(loop.SpotNotice, TimeProvider.System, log, stop), ends.Token);
         }
 
-        await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
+        await using var metrics =
+            await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log, MayReadMetrics);
         metrics.Show(parts.Cache, options.Node);
         var routes = new TunnelRoutes(parts.Replicas, host.SessionsOf);
         await using var tunnels = dialer =
@@ -267,6 +272,21 @@ internal static class AgentProcess
         if (exit != AgentExit.HandedOver) await TaskWait.EndsWithin(Cleaned(host, parts), s_waitForCleaning);
         AgentEvents.Ends(log, options.Node, exit);
         return exit == AgentExit.Replaced ? Replaced : 0;
+
+        bool MayReadMetrics(uint? user) => teams.HasSignIn || ConnectionOwner.IsOwnOrRoot(user)
+            || (user is { } id && MachineUser.NameOf(id) == teams.SiloUser);
+
+        async Task FollowSignIn(LeaseReply lease)
+        {
+            await teams.Follow(lease.HasSignIn, lease.SiloUser);
+            var mode = teams.Mode;
+            if (Interlocked.Exchange(ref told, mode) == mode) return;
+            loop.Isolates(mode.Isolation);
+            parts.Conditions.Set(NodeConditionKind.Processes, mode.Refusal, nameof(TeamGate));
+            if (apptainer is null || mode.Users is null) return;
+            apptainer.HasTeamUsers = true;
+            parts.Conditions.Set(NodeConditionKind.Engine, $"{await apptainer.Probe(CancellationToken.None)}.");
+        }
 
         void Leave(PosixSignalContext signal)
         {
@@ -312,7 +332,7 @@ internal static class AgentProcess
     {
         var engine = new ApptainerEngine(TaskImages.Apptainer, options.StateFolder)
         {
-            HasTeamUsers = teams.Isolation == TeamIsolation.Users,
+            HasTeamUsers = teams.Mode.Users is not null,
             Extras = options.ContainerExtras,
         };
         if (!(options.UsesApptainer ?? engine.IsInstalled)) return null;

@@ -75,7 +75,10 @@ internal static class AttemptWiring
             folder,
             () => new(assignment, folder, staging, parts.Pods, parts.Cgroups, parts.Confinement, clock),
             parts.Exits,
-            isInPod: parts.Pods is not null);
+            isInPod: parts.Pods is not null)
+        {
+            ForbidsRoot = () => parts.Teams.Mode.ForbidsRoot,
+        };
         var (saves, restore, writes, checkpoints, shared, separate, paths, resume) =
             parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
         var workingFiles = new WorkingFiles(assignment, folder, copies, staging, node, state);

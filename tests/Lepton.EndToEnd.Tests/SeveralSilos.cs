@@ -118,11 +118,13 @@ internal sealed class SeveralSilos : IAsyncDisposable
 
     public void StartAgent(int silo) => _agents.Add(Run(
         Programs.Agent, "--region", Region, "--name", $"n{silo}", "--gateway", $"127.0.0.1:{Port(silo, 1)}", "--data", $"http://127.0.0.1:{Port(silo, 2)}",
-        "--state", Path.Combine(Home, $"agent-{silo}"), "--cpus", "2", "--memory", "1GiB"));
+        "--state", Path.Combine(Home, $"agent-{silo}"), "--cpus", "2", "--memory", "1GiB",
+        "--team-isolation", "none"));
 
     /// <summary>An agent as on another machine: it knows the https address only.</summary>
     public void StartMachine(string name, string invitation) => _agents.Add(Run(
-        Programs.Agent, "--join", invitation, "--name", name, "--state", Path.Combine(Home, $"machine-{name}"), "--cpus", "2", "--memory", "1GiB"));
+        Programs.Agent, "--join", invitation, "--name", name, "--state", Path.Combine(Home, $"machine-{name}"),
+        "--cpus", "2", "--memory", "1GiB", "--team-isolation", "none"));
 
     /// <summary>Another region on SQLite, which joins by an invitation. It ends with this one.</summary>
     public async Task<ILepton> StartNeighbour(string name, string invitation)

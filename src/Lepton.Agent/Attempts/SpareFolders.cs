@@ -32,7 +32,7 @@ internal sealed class SpareFolders
     public SpareFolders(string stateFolder, TimeProvider? time = null)
     {
         _time = time ?? TimeProvider.System;
-        _folder = Path.Combine(stateFolder, "spare");
+        _folder = In(stateFolder);
         try
         {
             new ConfinedFolder(_folder).Delete();
@@ -45,6 +45,8 @@ internal sealed class SpareFolders
             // Each attempt makes its own.
         }
     }
+
+    public static string In(string stateFolder) => Path.Combine(stateFolder, "spare");
 
     /// <summary>Lays a folder where the attempt wants it. False: it has to make its own.</summary>
     /// <param name="path">Nothing is there yet.</param>

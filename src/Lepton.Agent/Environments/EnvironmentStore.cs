@@ -20,7 +20,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<AttemptId, Held> _users = [];
-    private readonly HashSet<string> _madeCaches = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Folder, uint? User)> _madeCaches = [];
     private long? _lookedAt;
     private ImmutableArray<string> _told;
 
@@ -65,7 +65,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         lock (_gate)
         {
             _users[assignment.Attempt] = folders;
-            if (_madeCaches.Add(cache) || !Directory.Exists(cache)) Make(cache, user);
+            if (_madeCaches.Add((cache, user?.Id)) || !Directory.Exists(cache)) Make(cache, user);
             if (home is not null)
             {
                 Make(home, user);

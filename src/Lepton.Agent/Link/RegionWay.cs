@@ -22,7 +22,7 @@ internal sealed class RegionWay : IAsyncDisposable
 
     public required TunnelTarget Tunnels { get; init; }
 
-    /// <summary>The region had sign-in when this machine joined it.</summary>
+    /// <summary>The region had sign-in when this machine joined it. Each lease says whether it has now.</summary>
     public bool JoinedWithSignIn { get; private init; }
 
     /// <summary>Joins first where that is still to be done, for as long as it takes.</summary>

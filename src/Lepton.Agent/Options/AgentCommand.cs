@@ -65,7 +65,7 @@ internal static class AgentCommand
             Of(
                 "--team-isolation", "HOW",
                 "Keeps teams apart: users (a Unix user for each; needs root), exclusive (one team at a time) or none. "
-                + "Default: users where it can, else exclusive, if the machine joined a region with sign-in."),
+                + "Default with sign-in: users for root, else exclusive. Only none lets tasks run as root there."),
             Of("--team-users", "FILE", "The users of teams, or a range of ids for them. Default: ids from 70000 on."),
             Of(
                 "--devices", "WHICH",

@@ -19,6 +19,9 @@ internal sealed class AttemptSessions(
     private TaskPorts? _ports;
     private bool _isSaved;
 
+    /// <summary>Says whether nothing new may run as root.</summary>
+    public Func<bool> ForbidsRoot { get; init; } = static () => false;
+
     /// <summary>The attempt's own command has ended, or has not begun.</summary>
     public bool IsOver => _execution is not { Exited.IsCompleted: false };
 
@@ -45,6 +48,13 @@ internal sealed class AttemptSessions(
     public Task<SessionLaunch> Plan(ExecRequest asked, CancellationToken cancel)
     {
         Running();
+        if (ForbidsRoot() && !folder.IsOfTeam)
+        {
+            throw new SessionRefusedException(
+                $"{assignment.Attempt.Task} runs as root, and its region has sign-in now.",
+                "Start the task again. It then runs as the user of its team.");
+        }
+
         Save();
         return newPlanner().Plan(asked, _workload, () => Running(), cancel);
     }

@@ -19,6 +19,8 @@ internal static class TeamFolders
 
     public static string HomesIn(string stateFolder) => Path.Combine(stateFolder, "teams");
 
+    public static bool HasHomes(string stateFolder) => Directory.Exists(HomesIn(stateFolder));
+
     /// <summary>Lets other users pass through the state folder, after everything in it is closed to them.</summary>
     public static void Open(string stateFolder)
     {
@@ -27,7 +29,8 @@ internal static class TeamFolders
             HomesIn(stateFolder), AttemptFolder.Root(stateFolder), TaskPaths.Root(stateFolder),
             EnvironmentStore.EnvironmentsIn(stateFolder), EnvironmentStore.CachesIn(stateFolder),
         ];
-        foreach (var kept in passed[^2..].Where(Directory.Exists).SelectMany(Directory.GetDirectories))
+        string[] reused = [.. passed[^2..], SpareFolders.In(stateFolder)];
+        foreach (var kept in reused.Where(Directory.Exists).SelectMany(Directory.GetDirectories))
         {
             FileRights.MakePrivate(kept);
         }

@@ -2,58 +2,64 @@ using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
 using Lepton.Linux;
 using Lepton.Model;
-using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Teams;
 
 /// <summary>
-/// Decides how this agent keeps teams apart, and holds every attempt to that. The region does so too, but one of
+/// Holds every attempt to the way in which this agent keeps teams apart. The region does so too, but one of
 /// version 0.1.0 knows nothing of it.
 /// </summary>
-internal sealed partial class TeamGate(ImmutableArray<TenantId> only, TeamIsolation isolation, TeamUsers? users)
+internal sealed class TeamGate(ImmutableArray<TenantId> only, TeamIsolation isolation, TeamUsers? users)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<AttemptId, TenantId> _living = [];
+    private volatile TeamMode _mode = new(isolation, users);
+    private Task _chosen = Task.CompletedTask;
+
+    /// <summary>Null: the mode never changes.</summary>
+    public TeamPolicy? Policy { get; init; }
 
     public ImmutableArray<TenantId> Only => only;
 
-    public TeamIsolation Isolation => isolation;
+    public TeamMode Mode => _mode;
 
-    /// <param name="joinedWithSignIn">Machines that joined earlier work as before, until an option says else.</param>
+    public bool HasSignIn { get; private set; }
+
+    /// <summary>See <see cref="LeaseReply.SiloUser"/>.</summary>
+    public string? SiloUser { get; private set; }
+
+    /// <param name="hasSignIn">Counts until the region says what it requires now.</param>
     /// <exception cref="InvalidOperationException">Users were asked for, and the agent cannot switch.</exception>
-    public static async Task<TeamGate> Open(TeamOptions options, string stateFolder, bool joinedWithSignIn, ILogger log)
+    public static async Task<TeamGate> Open(ImmutableArray<TenantId> only, TeamPolicy policy, bool hasSignIn) =>
+        new(only, TeamIsolation.None, null)
+        {
+            Policy = policy, _mode = await policy.Choose(hasSignIn, null), HasSignIn = hasSignIn,
+        };
+
+    /// <summary>Takes in what a lease says of the region. No attempt of that lease may enter before.</summary>
+    public Task Follow(bool? hasSignIn, string? siloUser)
     {
-        var asked = options.Isolation ?? (options.Users is null ? null : TeamIsolation.Users);
-        if (asked is TeamIsolation.None or TeamIsolation.Exclusive || (asked is null && !joinedWithSignIn))
+        lock (_gate)
         {
-            return new TeamGate(options.Only, asked ?? TeamIsolation.None, null);
+            SiloUser = siloUser;
+            if (hasSignIn is not { } now || (now == HasSignIn && !_chosen.IsFaulted)) return _chosen;
+            HasSignIn = now;
+            return _chosen = Choose(now, _chosen);
         }
-
-        var file = options.Users ?? new TeamUsersFile();
-        if (await TeamUsers.WhyNot(stateFolder, file) is not { } why)
-        {
-            FileRights.CreatePrivately();
-            TeamFolders.Open(stateFolder);
-            return new TeamGate(options.Only, TeamIsolation.Users, await TeamUsers.Open(stateFolder, file));
-        }
-
-        if (asked is not null) throw new InvalidOperationException($"Tasks cannot run as users of their teams: {why}.");
-        if (!options.Only.IsEmpty) return new TeamGate(options.Only, TeamIsolation.None, null);
-        LogOneAtATime(log, why);
-        return new TeamGate([], TeamIsolation.Exclusive, null);
     }
 
     /// <summary>Lets a new attempt in, and returns its user; null: it runs as the agent's user.</summary>
     /// <exception cref="PreparationException">The node does not take its team, or not now.</exception>
     public async Task<TeamUser?> Enter(Assignment assignment)
     {
-        var team = assignment.Run.Tenant;
+        var (team, mode) = (assignment.Run.Tenant, _mode);
+        if (mode.Refusal is { } refusal) throw new PreparationException(refusal) { MayWorkLater = true };
         if (!only.IsEmpty && !only.Contains(team))
         {
             throw new PreparationException($"This node takes no tasks of team {team}.") { MayWorkLater = true };
         }
 
-        if (isolation == TeamIsolation.Exclusive)
+        if (mode.Isolation == TeamIsolation.Exclusive)
         {
             lock (_gate)
             {
@@ -66,7 +72,13 @@ internal sealed partial class TeamGate(ImmutableArray<TenantId> only, TeamIsolat
             }
         }
 
-        return users is null ? null : await users.Of(team);
+        if (mode.Users is null) return null;
+        var user = await mode.Users.Of(team);
+        return mode.ForbidsRoot && MachineUser.NameOf(user.Id) == SiloUser
+            ? throw new PreparationException(
+                $"Team {team} would run as {user.Name}, the user of the silo, who owns the region. "
+                + "Give the team another user in the agent's --team-users.")
+            : user;
     }
 
     /// <summary>Counts an attempt that an earlier agent has started.</summary>
@@ -80,7 +92,9 @@ internal sealed partial class TeamGate(ImmutableArray<TenantId> only, TeamIsolat
         lock (_gate) _living.Remove(attempt);
     }
 
-    [LoggerMessage(
-        1, LogLevel.Warning, "This agent runs one team at a time, because tasks cannot run as other users: {Why}.")]
-    private static partial void LogOneAtATime(ILogger log, string why);
+    private async Task Choose(bool hasSignIn, Task before)
+    {
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        if (Policy is not null) _mode = await Policy.Choose(hasSignIn, _mode.Users);
+    }
 }

@@ -9,7 +9,7 @@ internal sealed record TeamOptions
     /// <summary>The only teams whose tasks it takes; empty: all.</summary>
     public ImmutableArray<TenantId> Only { get; init; } = [];
 
-    /// <summary>Null: it depends on how the machine joined, and on what the agent can do.</summary>
+    /// <summary>Null: it depends on whether the region has sign-in, and on what the agent can do.</summary>
     public TeamIsolation? Isolation { get; init; }
 
     /// <summary>Null: no file was given.</summary>

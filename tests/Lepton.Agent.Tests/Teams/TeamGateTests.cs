@@ -16,11 +16,38 @@ public sealed class TeamGateTests : IDisposable
     [InlineData(false, false, TeamIsolation.None)]
     [InlineData(true, false, TeamIsolation.Exclusive)]
     [InlineData(true, true, TeamIsolation.None)]
-    public async Task The_default_follows_from_how_it_joined(bool withSignIn, bool namesTeams, TeamIsolation chosen)
+    public async Task The_default_follows_what_the_region_requires_now(
+        bool hasSignIn, bool namesTeams, TeamIsolation chosen)
     {
-        var options = new TeamOptions { Only = namesTeams ? [new TenantId("vision")] : [] };
+        var gate = await Open(new TeamOptions { Only = namesTeams ? [new TenantId("vision")] : [] }, !hasSignIn);
 
-        Assert.Equal(chosen, (await Open(options, withSignIn)).Isolation);
+        await gate.Follow(hasSignIn, null);
+        await gate.Follow(null, null);      // a silo that does not say
+
+        Assert.Equal(new TeamMode(chosen, null), gate.Mode);
+    }
+
+    [Theory]
+    [InlineData(null, false, true)]
+    [InlineData(null, true, true)]
+    [InlineData(TeamIsolation.Exclusive, false, true)]
+    [InlineData(TeamIsolation.None, false, false)]
+    public async Task With_sign_in_root_runs_no_task_unless_it_is_told_to(
+        TeamIsolation? asked, bool namesTeams, bool refuses)
+    {
+        await using var bench = new Bench();
+        var task = bench.Assignment(["true"]);
+        var options = new TeamOptions { Isolation = asked, Only = namesTeams ? [task.Run.Tenant] : [] };
+        var gate = await Open(options, withSignIn: false, isRoot: true);
+        Assert.Null(await gate.Enter(task));
+
+        await gate.Follow(true, null);
+
+        var refusal = await Record.ExceptionAsync(() => gate.Enter(task));
+        Assert.Equal(refuses, refusal?.Message.Contains("--team-isolation none", StringComparison.Ordinal) == true);
+        Assert.Equal(refuses, gate.Mode.ForbidsRoot);
+        await gate.Follow(false, null);
+        Assert.Null(await gate.Enter(task));
     }
 
     [Fact]
@@ -66,6 +93,8 @@ public sealed class TeamGateTests : IDisposable
         else Assert.Contains(fault, Assert.Single(errors), StringComparison.Ordinal);
     }
 
-    private Task<TeamGate> Open(TeamOptions options, bool withSignIn) =>
-        TeamGate.Open(options, Path.Combine(_closed, "state"), withSignIn, NullLogger.Instance);
+    private Task<TeamGate> Open(TeamOptions options, bool withSignIn, bool isRoot = false) => TeamGate.Open(
+        options.Only,
+        new TeamPolicy(options, Path.Combine(_closed, "state"), NullLogger.Instance) { IsRoot = isRoot },
+        withSignIn);
 }

@@ -4,6 +4,7 @@ using Lepton.Agent.Teams;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 using Lepton.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Lepton.Agent.Tests.Teams;
 
@@ -35,6 +36,29 @@ public sealed class TeamUsersTests
         Assert.Equal("work\ncheckpoint\nenvironment\ntask\ndone\n", await Log(bench, Of(bench, "vision", probe)));
         bench.Host.Stop(vision.Attempt, AttemptEndCause.Cancelled, TimeSpan.FromSeconds(30));
         await bench.Reports.HasEnded(vision.Attempt);
+    }
+
+    [Fact]
+    public async Task With_sign_in_no_team_runs_as_the_user_of_the_silo()
+    {
+        await using var bench = new Bench(teams: Gate);
+        var gate = new TeamGate([], TeamIsolation.Users, await TeamUsers.Open(bench.Folder, new()))
+        {
+            Policy = new(new(), bench.Folder, NullLogger.Instance),
+        };
+        var task = Of(bench, "vision", "");
+        var user = (await gate.Enter(task))!;
+
+        await gate.Follow(true, $"{user.Id}@elsewhere");
+        Assert.Equal(user, await gate.Enter(task));
+
+        await gate.Follow(true, Linux.MachineUser.NameOf(user.Id));
+        var refused = await Assert.ThrowsAsync<PreparationException>(() => gate.Enter(task));
+        Assert.Contains("the user of the silo", refused.Message, StringComparison.Ordinal);
+
+        // What the team has submitted does not become root's when sign-in ends.
+        await gate.Follow(false, null);
+        Assert.Equal(user, await gate.Enter(task));
     }
 
     [Fact]

@@ -46,7 +46,8 @@ public sealed class SshFleet : IAsyncDisposable
         Owner = new Laptop(Path.Combine(_fleet.Home, "owner"), data);
         string[] node = ["--containers", "podman", "--devices", "emulated:1xH100", "--teams"];
         _fleet.StartAgent(Region, "n01", [.. node, "vision", "--team-isolation", "users"], ("PATH", Laptop.SystemPath));
-        _fleet.StartAgent(Region, "n02", [.. node, "nlp,default"], ("PATH", Laptop.SystemPath));
+        _fleet.StartAgent(
+            Region, "n02", [.. node, "nlp,default", "--team-isolation", "none"], ("PATH", Laptop.SystemPath));
         await _fleet.Eventually("both nodes", Region, async _ => File.Exists(Path.Combine(data, "owner-key.json"))
             && (await Owner.Try("lepton nodes | grep -c Ready")).Output == "2\n");
     }

@@ -17,7 +17,7 @@ internal sealed class ApptainerEngine(string name, string stateFolder) : IContai
     private static readonly string[] s_systemFolders = ["/usr", "/bin", "/lib", "/lib64"];
 
     /// <summary>Teams have users of their own, for whom the agent would unpack files as root.</summary>
-    public bool HasTeamUsers { get; init; }
+    public bool HasTeamUsers { get; set; }
 
     public ContainerExtras Extras { get; init; } = ContainerExtras.None;
 

@@ -39,7 +39,10 @@ public sealed partial class AgentMachine
     /// <summary>The machine has changed: a device came, went or was split up.</summary>
     public void Respecify(NodeSpec changed, AgentEffects fx)
     {
-        changed = changed with { Environments = _spec.Environments, CachedInputs = _spec.CachedInputs };
+        changed = changed with
+        {
+            Environments = _spec.Environments, CachedInputs = _spec.CachedInputs, TeamIsolation = _spec.TeamIsolation,
+        };
         if (_cluster is not null)
         {
             changed = changed with { Capacity = _spec.Capacity, Labels = _spec.Labels, Taints = _spec.Taints };

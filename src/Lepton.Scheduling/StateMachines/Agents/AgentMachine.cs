@@ -173,6 +173,14 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         if (_conditions.Set(kind, message, now.At)) Hurry(fx);
     }
 
+    /// <summary>The agent keeps teams apart in this way from now on. The node hears of a change at once.</summary>
+    internal void Isolates(TeamIsolation isolation, AgentEffects fx)
+    {
+        if (_spec.TeamIsolation == isolation) return;
+        _spec = _spec with { TeamIsolation = isolation };
+        Hurry(fx);
+    }
+
     /// <summary>Takes in what a Kubernetes cluster says of the machine: the node hears of a change at once.</summary>
     internal void FollowCluster(
         Capacity capacity,

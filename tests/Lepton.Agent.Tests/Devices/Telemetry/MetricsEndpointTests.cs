@@ -25,7 +25,8 @@ public sealed class MetricsEndpointTests
         await Within.So(
             () => kit.Session.Holds.All.Any(hold => hold.Meter.SoFar().Joules is not null), "a sweep of the attempt");
         var port = ReservedPorts.Next();
-        await using var endpoint = await MetricsEndpoint.Start(port, kit.Session, new NodeId(FakeRegionData.Region, "n01"), NullLogger.Instance);
+        await using var endpoint = await MetricsEndpoint.Start(
+            port, kit.Session, new NodeId(FakeRegionData.Region, "n01"), NullLogger.Instance, user => user is not null);
         using var client = new HttpClient();
 
         var text = await client.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"), TestContext.Current.CancellationToken);
