@@ -20,8 +20,8 @@ public sealed class GitFolderTests : IDisposable
     {
         Shell($"""
             git init -q p; cd p; mkdir sub; : >sub/main.py; git add .; {Commit}; git worktree add -q ../other
-            echo .env >>.git/info/exclude; echo '*.pem' >../ignored; git config core.excludesFile "$PWD/../ignored"
-            for top in . ../other; do : >$top/sub/.env; : >$top/sub/key.pem; done
+            echo .local >>.git/info/exclude; echo '*.pem' >../ignored; git config core.excludesFile "$PWD/../ignored"
+            for top in . ../other; do : >$top/sub/.local; : >$top/sub/key.pem; done
             """);
 
         Assert.Equal(expected, Packed(folder, out _));

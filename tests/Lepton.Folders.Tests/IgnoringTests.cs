@@ -34,11 +34,11 @@ public sealed class IgnoringTests
         if (!File.Exists("/usr/bin/git")) Assert.Skip("There is no git. Run: apt-get install git");
         scratch.Run("git", "init", "-q", ".");
         string[] names = [
-            "a", "b", "ab", "MyLog", "log", "Log", "a.txt", "b.txt", "foo bar", "x.pyc", ".env", "c++", "[a]", "a#",
+            "a", "b", "ab", "MyLog", "log", "Log", "a.txt", "b.txt", "foo bar", "x.pyc", ".dot", "c++", "[a]", "a#",
             "!b"];
         string[] atoms = [
             "a", "b", "ab", "*", "**", "?", "[a-b]", "[Ll]og", "log", "*.txt", "*.pyc", "a*", "*b", "foo bar",
-            "foo\\ bar", ".env", "!b", "\\!b", "a#", "\\#", "[!a]*", "[^b]", "c++", "\\[a\\]", "*Log", "[[:alpha:]]*"];
+            "foo\\ bar", ".dot", "!b", "\\!b", "a#", "\\#", "[!a]*", "[^b]", "c++", "\\[a\\]", "*Log", "[[:alpha:]]*"];
         var chance = new Random(7);
         string Any(string[] of) => of[chance.Next(of.Length)];
         for (var i = 0; i < 120; i++)

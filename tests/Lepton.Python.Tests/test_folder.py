@@ -1,11 +1,12 @@
 import io
 import os
+import re
 import shutil
 import tarfile
 import unittest
 from unittest import mock
 
-from support import LEPTON, FleetTest, FolderTest
+from support import LEPTON, ROOT, FleetTest, FolderTest
 
 import lepton_orleans as lp
 from lepton_orleans._archive import SDK_FOLDER, pack
@@ -43,6 +44,31 @@ class FolderTests(FolderTest):
             self.notes = archive.notes
             with tarfile.open(fileobj=io.BytesIO(archive.file.read())) as tar:
                 return {m.name: m for m in tar if not m.isdir() and not m.name.startswith(SDK_FOLDER)}
+
+    def test_credentials_stay_and_their_lookalikes_travel(self) -> None:
+        lines = (ROOT / "tests/Lepton.Folders.Tests/credentials.txt").read_text().splitlines()[1:]
+        cases = [[*line.split(" ", 2), "x"] for line in lines]
+        for _, name, content, *_ in cases:
+            self.put(name, content.replace("\\n", "\n"))
+        self.assertEqual({case[1] for case in cases if case[0] == "travels"}, set(self.members()))
+
+    def test_only_a_rule_of_leptonignore_includes_credentials(self) -> None:
+        for name in (".env", ".netrc", ".pypirc", ".ssh/work", "conf/id_rsa"):
+            self.put(name, "x")
+        self.put(".gitignore", ".*ignore\n.pypirc\n!.netrc\n")
+        self.put(".leptonignore", "!.env\n!.ssh/\n!conf/\n")
+        self.assertEqual({".env", ".ssh/work"}, set(self.members(".netrc")))
+        self.assertIn("credentials are not uploaded: .netrc, .pypirc, conf/id_rsa. ", self.notes[0])
+
+    def test_all_clients_have_the_same_patterns_for_credentials(self) -> None:
+        ours, theirs = (
+            [text.split() for text in re.findall(r' r?"""\n(.*?)""",', source, re.DOTALL)]
+            for source in (
+                (ROOT / "src/python/lepton_orleans/_credentials.py").read_text(),
+                (ROOT / "src/Lepton.Folders/Ignoring/CredentialFiles.cs").read_text(),
+            )
+        )
+        self.assertEqual((3, theirs), (len(ours), ours))
 
     def test_a_download_travels_only_where_it_has_changed_or_is_named(self) -> None:
         (self.folder / "got" / "best").mkdir(parents=True)

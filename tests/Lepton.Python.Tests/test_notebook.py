@@ -30,6 +30,7 @@ class NotebookTests(FolderTest):
             shutil.copytree("sent", "work")
         self.put("bin/jupyter-lab", f"#!/bin/sh\n{script}").chmod(0o755)
         env = {"PATH": f"{Path('bin').resolve()}:{os.environ['PATH']}", "NOTEBOOK_IDLE_SECONDS": "600"}
+        env["PYTHONPATH"] = os.pathsep.join(sys.path)
         for variable, folder in (("CHECKPOINT_DIR", "saved"), ("LEPTON_OUTPUT_DIR", "out")):
             os.makedirs(folder, exist_ok=True)
             env[variable] = os.path.abspath(folder)
@@ -46,6 +47,13 @@ class NotebookTests(FolderTest):
         with zipfile.ZipFile("out/notebooks.zip") as archive:
             names = [".tool", "a.py", "link", "new/", "new/empty/", "new/work.ipynb", "was", "x\\xff"]
             self.assertEqual((names, b"edited\n"), (archive.namelist(), archive.read("a.py")))
+
+    def test_credentials_are_named_and_not_kept_unless_a_rule_includes_them(self) -> None:
+        said = self.attempt("echo '!.env' >.leptonignore; echo a >.env; echo b >.netrc")
+        self.assertIn("'.netrc' holds credentials, and is not kept", said)
+        with zipfile.ZipFile("out/notebooks.zip") as archive:
+            self.assertEqual([".env", ".leptonignore"], archive.namelist())
+        self.assertEqual(".env\n", self.attempt("ls -A | grep -e env -e netrc"))
 
     def test_a_kill_loses_nothing_that_was_saved_at_an_interval(self) -> None:
         wait = "until grep -qs edited ../saved/files/a.py && [ -e ../saved/manifest.json ]; do sleep 0.1; done"

@@ -26,6 +26,7 @@ STARTED = "& echo $! >pid; until grep -qx sleep /proc/$!/comm; do sleep 0.05; do
 class WorkspaceTests(FolderTest):
     def intervals(self, *steps: str) -> int:
         env = {"PATH": os.environ["PATH"], "WORKSPACE_IDLE_SECONDS": "4", "LEPTON_ATTEMPT_ID": str(uuid.uuid4())}
+        env["PYTHONPATH"] = os.pathsep.join(sys.path)
         for variable, folder in (("CHECKPOINT_DIR", "saved"), ("LEPTON_OUTPUT_DIR", "out")):
             os.mkdir(folder)
             env[variable] = os.path.abspath(folder)

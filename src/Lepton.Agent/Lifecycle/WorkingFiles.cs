@@ -5,6 +5,7 @@ using Lepton.Agent.Disks;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Transfers;
 using Lepton.Contracts;
+using Lepton.Folders.Ignoring;
 using Lepton.Model;
 
 namespace Lepton.Agent.Lifecycle;
@@ -70,7 +71,7 @@ internal sealed class WorkingFiles(
     {
         var wanted = files.FindAll(file => !file.IsCached);
         var chosen = Choose(wanted, limit);
-        var secret = await WithSecrets(chosen, cancel);
+        List<WorkingFile> secret = [.. chosen.Where(HoldsCredentials).Union(await WithSecrets(chosen, cancel))];
         var upload = new FileUpload(folder, copies, "working file", isResult: false);
 
         // Small files come first, so that a short time for uploads saves the most.
@@ -109,6 +110,10 @@ internal sealed class WorkingFiles(
         && UnsentOutputs.SetAsideWork(stateFolder, folder, left.Select(file => file.Name)) is { } at
         ? $"they stay on {node} for {UnsentOutputs.HoursOfWorkingFiles} hours, unless its disk fills, in {at}"
         : null;
+
+    private bool HoldsCredentials(WorkingFile file) => CredentialFiles.HasName(file.Name) || CredentialFiles.HasContent(
+        file.State.SizeBytes,
+        () => new FileStream(new TaskFolder(folder.Work, folder.OfTask).OpenToRead(file.Name), FileAccess.Read));
 
     /// <summary>Programs write their variables into settings, and the whole team may download those.</summary>
     private async Task<List<WorkingFile>> WithSecrets(List<WorkingFile> files, CancellationToken cancel)

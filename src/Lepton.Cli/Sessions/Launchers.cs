@@ -8,6 +8,7 @@ namespace Lepton.Cli.Sessions;
 internal static class Launchers
 {
     private const string Future = "from __future__ import annotations\n";
+    private const string Credentials = "from lepton_orleans._credentials import holds_credentials\n";
 
     /// <summary>A launcher keeps the changed files of the working folder as a checkpoint.</summary>
     private static readonly string[] s_saving = ["checkpoint.every=30s", "preemption.graceSeconds=60"];
@@ -25,7 +26,8 @@ internal static class Launchers
     /// <summary>Returns shell lines that run a launcher. With -I, no file of the user hides a module.</summary>
     public static string Python(string launcher)
     {
-        var shared = Read("changes.py").Replace(Future, "", StringComparison.Ordinal);
+        var shared = Read("changes.py").Replace(Future, "", StringComparison.Ordinal)
+            .Replace(Credentials, Read("_credentials.py"), StringComparison.Ordinal);
         var whole = Read(launcher).Replace("from changes import OUTPUTS, Changes\n", shared, StringComparison.Ordinal);
         return $"exec python3 -I - <<'PYTHON'\n{whole}PYTHON\n";
     }

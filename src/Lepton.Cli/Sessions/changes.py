@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 import json
 import os
 import shutil
@@ -13,6 +14,8 @@ import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
+
+from lepton_orleans._credentials import holds_credentials
 
 OUTPUTS = Path(os.environ["LEPTON_OUTPUT_DIR"])
 CHECKPOINT = Path(os.environ["CHECKPOINT_DIR"])
@@ -54,6 +57,25 @@ def is_env(folder: str) -> bool:
     return any(os.path.exists(f"{folder}/{mark}") for mark in ("pyvenv.cfg", "conda-meta"))
 
 
+def included() -> list[str]:
+    """Returns the patterns of the `!` rules in the working folder's .leptonignore."""
+    with contextlib.suppress(OSError):
+        lines = Path(".leptonignore").read_text(errors="replace").splitlines()
+        return [line[1:].strip().strip("/") for line in lines if line.startswith("!")]
+    return []
+
+
+def is_included(name: str, patterns: list[str]) -> bool:
+    """As in an upload, a rule must match the file itself, or the hidden folder that holds it."""
+    folder = os.path.dirname(name)
+    paths = [name, folder] if os.path.basename(folder).startswith(".") else [name]
+    return any(
+        fnmatch.fnmatchcase(path if "/" in pattern else os.path.basename(path), pattern)
+        for pattern in patterns
+        for path in paths
+    )
+
+
 def remove(path: Path) -> None:
     """Removes a file, a link or an empty folder."""
     with contextlib.suppress(OSError):
@@ -68,6 +90,7 @@ class Changes:
         self.kept: dict[str, Entry] = {}
         self.deleted: list[str] = []
         self.told: set[str] = set()
+        self.judged: dict[str, tuple[Entry, bool]] = {}
         self.lock = threading.Lock()
 
     def restore(self) -> None:
@@ -122,6 +145,7 @@ class Changes:
     def within_limits(self, present: dict[str, Entry]) -> dict[str, Entry]:
         """Notebooks and code come first, and then the smallest files."""
         names = [name for name, entry in present.items() if self.original.get(name) != entry]
+        names = self.without_credentials(names, present)
         names.sort(key=lambda name: (not name.endswith((".ipynb", ".py")), present[name].size, name))
         size = 0
         for count, name in enumerate(names):
@@ -131,6 +155,19 @@ class Changes:
                 del names[count:]
                 break
         return {name: present[name] for name in names}
+
+    def without_credentials(self, names: list[str], present: dict[str, Entry]) -> list[str]:
+        """The whole team can download a checkpoint."""
+        patterns, others = included(), []
+        for name in names:
+            entry = present[name]
+            if name not in self.judged or self.judged[name][0] != entry:
+                self.judged[name] = entry, stat.S_ISREG(entry.mode) and holds_credentials(name, name, entry.size)
+            if self.judged[name][1] and not is_included(name, patterns):
+                self.tell(f"{name!a} holds credentials, and is not kept. Name it after a '!' in .leptonignore.")
+            else:
+                others.append(name)
+        return others
 
     def copy(self, name: str, entry: Entry) -> None:
         if entry.size > LARGE:

@@ -73,14 +73,14 @@ internal static class OwnProgram
             : throw new NotSupportedException($"{folder} holds no program that runs on Linux. {Otherwise}");
     }
 
-    /// <summary>Writes a tar file without hidden files. The same folder gives the same bytes.</summary>
+    /// <summary>Writes a tar file of a program. The same folder gives the same bytes.</summary>
     /// <param name="folder">Null: the archive holds only <paramref name="more"/>.</param>
     public static async Task Pack(
         string? folder, Stream archive, (string Name, byte[] Content)? more, CancellationToken cancel)
     {
-        var everywhere = new EnumerationOptions { RecurseSubdirectories = true, IgnoreInaccessible = false };
-        List<FileInfo> files =
-            folder is null ? [] : [.. new DirectoryInfo(folder).EnumerateFiles("*", everywhere).Take(FilesAtMost + 1)];
+        var program = folder is null ? null : new ProgramFiles(folder);
+        List<FileInfo> files = [.. program?.Find().Take(FilesAtMost + 1) ?? []];
+        if (program?.Note is { } note) await Console.Error.WriteLineAsync($"lepton: {note}");
         if (files.Count > FilesAtMost || files.Sum(file => file.Length) > BytesAtMost)
         {
             throw new InvalidOperationException($"{folder} holds more than 1 GiB or 100,000 files. {Otherwise}");

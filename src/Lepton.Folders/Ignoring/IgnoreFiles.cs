@@ -76,6 +76,10 @@ internal sealed record IgnoreFiles
     public bool HasOwnRule(IReadOnlyCollection<string> path, bool isFolder) =>
         Judged(Own, Whole(path), isFolder) is not null;
 
+    /// <summary>Whether a <c>!</c> rule of a <c>.leptonignore</c> lets this credential file travel.</summary>
+    public bool IncludesCredentials(IReadOnlyCollection<string> path) =>
+        CredentialFiles.IsIncluded(Whole(path), (steps, isFolder) => Judged(Own, steps, isFolder));
+
     private bool IsTracked(string[] whole) => Tracked.Paths?.Contains(string.Join('/', whole[Tracked.Depth..])) == true;
 
     private string[] Whole(IReadOnlyCollection<string> path) => [.. Above, .. path.Select(RawName.ForPatterns)];

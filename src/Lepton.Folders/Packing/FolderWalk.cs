@@ -19,7 +19,7 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
 
     private readonly string _place = PlaceOf(disk, root);
     private readonly List<FoundEntry> _found = [];
-    private readonly List<string> _notes = [], _ignoredByGit = [];
+    private readonly List<string> _notes = [], _ignoredByGit = [], _credentials = [];
     private readonly SortedSet<string> _downloaded = new(StringComparer.Ordinal);
     private readonly List<(string Name, string Target)> _inside = [];
     private readonly Dictionary<string, long> _bytesOf = new(StringComparer.Ordinal);
@@ -55,6 +55,7 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
             Encoding.UTF8.GetBytes(root), [], IgnoreFiles.For(root), [_place], IsNamed: false, IsOut: onlyNamed);
         Folder(here);
         DropLinksThatLeave();
+        if (_credentials.Count > 0) _notes.Add(CredentialFiles.Note(_credentials));
         NoteLinksToIgnored();
         NoteIgnoredByGit();
         if (_downloaded.Count > 0)
@@ -94,7 +95,9 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
             if (isOut && !isNamed && !leadsToNamed)
             {
                 var isMeant = folder.IsOut || folder.Ignoring.HasOwnRule(steps, state.Kind == FileKind.Folder);
-                if (!isMeant && !IsOfTools(steps[^1]) && !IsEnvironment(held.Path)) _ignoredByGit.Add(name);
+                if (isMeant) continue;
+                if (state.Kind != FileKind.Folder && CredentialFiles.HasName(name)) _credentials.Add(name);
+                else if (!IsOfTools(steps[^1]) && !IsEnvironment(held.Path)) _ignoredByGit.Add(name);
                 continue;
             }
 
@@ -108,6 +111,10 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
         switch (state.Kind)
         {
             case FileKind.File when Excluded is not null && held.Place == Excluded:
+                break;
+            case FileKind.File when HoldsCredentials(place, state, held)
+                && !place.Ignoring.IncludesCredentials(place.Steps):
+                _credentials.Add(place.Name);
                 break;
             case FileKind.File when DownloadOf(place, state) is { } download:
                 _downloaded.Add(download.Folder);
@@ -135,6 +142,12 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
                 break;
         }
     }
+
+    /// <summary>The real place counts too: the folder may be <c>~/.aws</c>, or a link may lead there.</summary>
+    private static bool HoldsCredentials(Place file, FileState state, IHeldFile held) =>
+        CredentialFiles.HasName(file.Name)
+        || CredentialFiles.HasName(held.Place)
+        || CredentialFiles.HasContent(state.SizeBytes, held.Open);
 
     /// <summary>A file travels if it has changed since, or if the command or a <c>.leptonignore</c> names it.</summary>
     private Download? DownloadOf(Place file, FileState state)

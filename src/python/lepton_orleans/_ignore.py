@@ -127,6 +127,13 @@ class Ignoring:
     def has_own_rule(self, name: str, is_folder: bool) -> bool:
         return self._judged(True, (*self.here, name), is_folder) is not None
 
+    def includes_credentials(self, name: str) -> bool:
+        """A `!` rule must match the file itself, or the hidden folder that holds it, as `!.ssh/` does."""
+        own = self._judged(True, (*self.here, name), False)
+        if own is None and self.here and self.here[-1].startswith("."):
+            own = self._judged(True, self.here, True)
+        return own is False
+
     def _is_ignored(self, path: Steps, is_folder: bool) -> bool:
         if (own := self._judged(True, path, is_folder)) is not None:
             return own
@@ -134,7 +141,7 @@ class Ignoring:
 
     def _judged(self, own: bool, path: Steps, is_folder: bool) -> bool | None:
         for file in reversed(self.files):
-            for rule in reversed(file.rules if file.is_own == own else []):
+            for rule in reversed(file.rules if file.is_own == own and file.depth < len(path) else []):
                 if rule.matches(path[file.depth:], is_folder):
                     return not rule.takes_back
         return None

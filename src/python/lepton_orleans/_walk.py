@@ -7,6 +7,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 
+from ._credentials import has_credential_name, holds_credentials
 from ._errors import LeptonError
 from ._ignore import Ignoring
 from ._regions import state_folder
@@ -14,6 +15,7 @@ from ._regions import state_folder
 MOST_BYTES = 1 << 30
 MOST_ENTRIES = 100_000
 _NAMES_SHOWN = 5
+_CREDENTIALS_SHOWN = 20
 
 
 @dataclass(frozen=True)
@@ -61,6 +63,7 @@ class Walk:
         self._root, self._named, self._excluded = root, named, excluded
         self._sizes: Counter[str] = Counter()
         self._ignored_by_git: list[str] = []
+        self._credentials: list[str] = []
         self._downloads = _downloads_below(root)
         self._downloaded: set[str] = set()
         self._asked_for: set[str] = set(named)
@@ -68,6 +71,12 @@ class Walk:
         if ignoring.lacks_git:
             self.notes.append("git does not say which files it tracks, so those that a pattern ignores stay here")
         self._folder(root, "", ignoring, (root,), None)
+        if held := self._credentials:
+            more = f" and {len(held) - _CREDENTIALS_SHOWN} more" if len(held) > _CREDENTIALS_SHOWN else ""
+            self.notes.append(
+                f"credentials are not uploaded: {', '.join(held[:_CREDENTIALS_SHOWN])}{more}. "
+                "Use a secret, or name the file after a '!' in .leptonignore"
+            )
         names = {".", *(entry.name for entry in self.entries)}
         for entry in self.entries:
             if entry.link and (target := self._inside(entry.path)) not in names:
@@ -102,7 +111,11 @@ class Walk:
                 leads_to_named = any(named.startswith(name + "/") for named in self._named)
                 if name in self._excluded or (is_out and not is_named and not leads_to_named):
                     is_meant = name in self._excluded or ignoring.has_own_rule(child, stat.S_ISDIR(state.st_mode))
-                    if whole is None and not is_meant and not _is_of_tools(path):
+                    if whole is not None or is_meant:
+                        continue
+                    if not stat.S_ISDIR(state.st_mode) and has_credential_name(name):
+                        self._credentials.append(name)
+                    elif not _is_of_tools(path):
                         self._ignored_by_git.append(name)
                     continue
                 if self._downloads and ignoring.has_own_rule(child, stat.S_ISDIR(state.st_mode)):
@@ -126,6 +139,8 @@ class Walk:
             self._folder(path, name + "/", ignoring.inside(path), above, whole)
         elif not stat.S_ISREG(entry.state.st_mode):
             self._leave(name, "is a pipe, socket or device")
+        elif holds_credentials(name, str(path), entry.state.st_size) and not ignoring.includes_credentials(path.name):
+            self._credentials.append(name)
         elif download := self._download_of(entry):
             self._downloaded.add(download)
         elif os.access(path, os.R_OK):

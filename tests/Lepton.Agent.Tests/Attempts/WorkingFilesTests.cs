@@ -129,6 +129,15 @@ public sealed class WorkingFilesTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_credential_file_is_only_named()
+    {
+        var end = await Run("echo '-----BEGIN PRIVATE KEY-----' >tls.key; echo k >kaggle.json; echo m >model.pt");
+
+        Assert.Equal(["model.pt"], Names(end));
+        Assert.Equal("may hold a secret: tls.key, kaggle.json", end.WorkingFilesNote);
+    }
+
+    [Fact]
     public async Task Many_files_are_named_by_a_list()
     {
         var end = await Run("for i in $(seq 100); do echo $i >$i.txt; done");

@@ -147,5 +147,25 @@ public sealed class LeptonMapsTests : IDisposable
         Assert.Equal([("empty", 0), ("lib/a.dll", 4L)], entries.Select(entry => (entry.Name, entry.Length)));
     }
 
+    [Fact]
+    public void A_program_travels_without_credentials_unless_a_rule_includes_them()
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-own-");
+        folder.CreateSubdirectory(".aws");
+        foreach (var name in (string[])["a.dll", ".env", ".netrc", ".aws/credentials", "site.pfx", "test.pfx"])
+        {
+            File.WriteAllText(Path.Combine(folder.FullName, name), "x");
+        }
+
+        File.WriteAllText(Path.Combine(folder.FullName, "tls.key"), "-----BEGIN PRIVATE KEY-----");
+        File.WriteAllText(Path.Combine(folder.FullName, ".leptonignore"), "!.netrc\n!test.*");
+        var program = new ProgramFiles(folder.FullName);
+        var found = program.Find().Select(file => file.Name).Order(StringComparer.Ordinal).ToList();
+        folder.Delete(recursive: true);
+
+        Assert.Equal([".netrc", "a.dll", "test.pfx"], found);
+        Assert.StartsWith("credentials are not uploaded: .aws/credentials, .env, site.pfx, tls.key. ", program.Note);
+    }
+
     public void Dispose() => _server.Dispose();
 }
