@@ -1,23 +1,25 @@
-using System.Text;
-
 namespace Lepton.Agent.Keeping;
 
 /// <summary>Writes <c>***</c> for the secrets in what one task prints, however that is cut into chunks.</summary>
-internal sealed class SecretMask(IEnumerable<string> secrets)
+internal sealed class SecretMask
 {
-    /// <summary>Shorter texts stand in every log by chance.</summary>
-    private const int ShortestBytes = 6;
+    private readonly SecretForm[] _forms;
 
-    // Each line counts alone too: shells and loggers change what stands between the lines of a value.
-    private readonly byte[][] _hidden =
-    [
-        .. secrets.SelectMany(secret => secret.Split('\n').Append(secret)).Select(text => text.Trim()).Distinct()
-            .Select(Encoding.UTF8.GetBytes).Where(bytes => bytes.Length >= ShortestBytes),
-    ];
+    // The first two bytes decide for nearly every place of a log, so its cost does not grow with the secrets.
+    private readonly ILookup<int, int> _formsByStart;
+    private readonly bool[] _isStart = new bool[1 << 16];
 
     private byte[] _held = [];
     private bool[] _heldIsSecret = [];
     private bool _isInSecret;
+
+    public SecretMask(IEnumerable<string> secrets)
+    {
+        _forms = [.. secrets.Distinct().SelectMany(SecretForm.Of)];
+        _formsByStart = _forms.SelectMany((form, index) => form.Starts.Select(start => (start, index)))
+            .ToLookup(one => one.start, one => one.index);
+        foreach (var forms in _formsByStart) _isStart[forms.Key] = true;
+    }
 
     /// <summary>What may be shown now. An end that may begin a secret is held back until more comes.</summary>
     /// <param name="isLast">Nothing more comes.</param>
@@ -26,29 +28,32 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
         byte[] text = [.. _held, .. chunk];
         var isSecret = new bool[text.Length];
         _heldIsSecret.CopyTo(isSecret, 0);
-        var until = text.Length;
-        foreach (var secret in _hidden)
+        var (until, ends) = (text.Length, new int[_forms.Length]);
+        for (var at = NextStart(text, 0); at < text.Length; at = NextStart(text, at + 1))
         {
-            var at = 0;
-            while (text.AsSpan(at).IndexOf(secret) is >= 0 and var found)
+            var forms = at + 1 < text.Length
+                ? _formsByStart[SecretForm.StartOf(text.AsSpan(at))]
+                : Enumerable.Range(0, _forms.Length);
+            foreach (var form in forms)
             {
-                isSecret.AsSpan(at + found, secret.Length).Fill(true);
-                at += found + secret.Length;
+                var length = at < ends[form] ? SecretForm.No : _forms[form].Match(text.AsSpan(at));
+                if (length == SecretForm.No) continue;
+                if (length != SecretForm.Unfinished) isSecret.AsSpan(at, length).Fill(true);
+                else if (!isLast) until = Math.Min(until, at);
+                ends[form] = length == SecretForm.Unfinished ? text.Length : at + length;
             }
-
-            if (!isLast) until = Math.Min(until, text.Length - Begun(text.AsSpan(at), secret));
         }
 
         (_held, _heldIsSecret) = (text[until..], isSecret[until..]);
         return Shown(text.AsSpan(0, until), isSecret.AsSpan(0, until));
     }
 
-    /// <summary>How many bytes at the end of the text are the beginning of the secret.</summary>
-    private static int Begun(ReadOnlySpan<byte> text, ReadOnlySpan<byte> secret)
+    /// <summary>The next place at which a form may begin. The last byte is always one.</summary>
+    private int NextStart(byte[] text, int at)
     {
-        var length = Math.Min(text.Length, secret.Length - 1);
-        while (!text.EndsWith(secret[..length])) length--;
-        return length;
+        var isStart = _isStart;
+        while (at + 1 < text.Length && !isStart[SecretForm.StartOf(text.AsSpan(at, 2))]) at++;
+        return at;
     }
 
     private byte[] Shown(ReadOnlySpan<byte> text, ReadOnlySpan<bool> isSecret)

@@ -20,6 +20,15 @@ public sealed class SecretMaskTests
     [InlineData("<abcdefghij>", "<***>", "abcdefg", "defghij")]
     [InlineData("<abcdefgh> <abcdefg>", "<***> <***g>", "abcdef", "abcdefgh")]
     [InlineData("first-line\nab\nsecond-line. second-line", "***. ***", "first-line\nab\nsecond-line")]
+    [InlineData(""" "a\"b\/c+d é" "a\u0022b/c\u002Bd \u00E9" """, """ "***" "***" """, "a\"b/c+d é")]
+    [InlineData("a%22b/c%2Bd+%C3%A9 a%22b%2fc%2bd%20%c3%a9", "*** ***", "a\"b/c+d é")]
+    [InlineData(@"\u003cb\u0026\ud83d\ude00\u003e, %3Cb%26%F0%9F%98%80%3E", "***, ***", "<b&😀>")]
+    [InlineData(@"a\\%25b\ a\\\\%25b\\ a%5C%5C%2525b%5C", "*** *** ***", @"a\\%25b\")]
+    [InlineData(@"[ab\ncd\r\nef]", "[***]", "ab\ncd\r\nef")]
+    [InlineData("c2U/Pz8+Pj5jcmV0 c2U_Pz8-Pj5jcmV0 c2U%2FPz8%2BPj5jcmV0", "*** *** ***", "se???>>>cret")]
+    [InlineData("dXNlcjpodW50ZXIyMg== YWRhOmh1bnRlcjIy", "dXNlcjp***g== YWRhOm***", "hunter22")]
+    [InlineData("aGZfY29ycmVj\ndD1ob3JzZQ== aG\r\nZfY29ycmVjdD1ob3JzZQ==", "***Q== aG\r\nZf***Q==", Token)]
+    [InlineData("100% \\u00 %4 hunter2%", "100% \\u00 %4 hunter2%", "hunter2!")]
     [InlineData("true is 1", "true is 1", "true", "1", "")]
     public void Hides_the_same_however_the_text_is_cut(string printed, string shown, params string[] secrets)
     {
@@ -36,6 +45,10 @@ public sealed class SecretMaskTests
     [Fact]
     public void Holds_back_only_what_may_begin_a_secret() =>
         Assert.Equal("step 1 ", Encoding.UTF8.GetString(new SecretMask([Token]).Take("step 1 hf"u8)));
+
+    [Fact]
+    public void Holds_back_no_whole_line_that_ends_like_the_start_of_a_secret_in_Base64() =>
+        Assert.Equal("data\n", Encoding.UTF8.GetString(new SecretMask([Token]).Take("data\n"u8)));
 
     [Fact]
     public async Task Log_and_message_of_a_failed_task_have_stars()
