@@ -43,7 +43,10 @@ internal sealed class TaskSecrets(SecretKeys keys, IRegionGateway gateway, Regio
         var secret = Of(known, team, name);
         if (secret is not null && keys.Open(secret) is { } value) return new FoundSecret(value, "", false);
 
-        var (self, again) = (directory.Self, $"Set it again: lepton secret set {name}");
+        var self = directory.Self;
+        var again = JobSecret.UserOf(name) is null
+            ? $"Set it again: lepton secret set {name}"
+            : "Submit the command again, and pass the token with -e.";
         var isRemoved = secret is { Value: null };
         if (isRemoved ? silent.Contains(owner) : silent.Count > 0)
         {

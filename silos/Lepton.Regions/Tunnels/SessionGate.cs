@@ -37,7 +37,7 @@ internal static class SessionGate
 
         var answer = await http.RequestServices.GetRequiredService<IRegionGateway>()
             .Ask(Address.Of(task.Job), new DescribeJob(task.Job), http.RequestAborted);
-        if (answer is not JobDescription { Spec.Tenant: var team })
+        if (answer is not JobDescription { Spec: { Tenant: var team } spec })
         {
             throw LeptonException.Of(
                 ProblemCodes.RegionUnreachable, $"Region {task.Owner} does not say which team owns {task}.");
@@ -49,6 +49,14 @@ internal static class SessionGate
                 ProblemCodes.NotAllowed,
                 $"{task} belongs to team {team}, and '{caller.Name}' is of team {caller.Team}.",
                 $"Only team {team} may enter its tasks. Use a key of that team.");
+        }
+
+        if (JobSecret.In(spec).FirstOrDefault(one => one.User != caller.Name) is ({ } variable, _, var user))
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotAllowed,
+                $"{task} has a token of {user} in {variable}, so only {user} may enter it.",
+                "To share a task, give it a secret of the team in place of the token.");
         }
 
         var me = await caller.Lepton.WhoAmIAsync(http.RequestAborted);

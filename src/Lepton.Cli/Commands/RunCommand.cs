@@ -83,7 +83,7 @@ internal static class RunCommand
         var needsFiles = asked.Setup is not null || asked.HasTableFiles;
         if (named.Count > 0 || (needsFiles && asked is { Files: null, NoFiles: false }))
             asked = asked with { Files = "." };
-        var json = RunSpec.Of(asked, context.Terminal.Environment).ToJsonString();
+        var json = RunSpec.Of(await RunVariables.Resolve(context, asked, isToSubmit)).ToJsonString();
         if (asked is { Files: null, Items: null } && changes.Length == 0) return (json, isUnasked);
         var document = SpecFile.Made(json, changes, RunSpec.InOptions);
         var sent = await new SentFiles(context, named, isToSubmit) { Items = asked.Items }.Of(document);

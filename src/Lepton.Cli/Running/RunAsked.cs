@@ -45,6 +45,9 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     public IReadOnlyList<string> Env { get; init; } = [];
 
+    /// <summary>Variables that come from secrets, as <c>NAME=SECRET</c>.</summary>
+    public IReadOnlyList<string> Secrets { get; init; } = [];
+
     /// <summary>Objects and prefixes as <c>NAME=URI</c>.</summary>
     public IReadOnlyList<string> Inputs { get; init; } = [];
 

@@ -19,7 +19,7 @@ internal static class RunSpec
         ("gang.size", "--gang"), ("run.command", "COMMAND"), ("run.script", "COMMAND"),
         ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
         ("tasks[0].outputs", "--outputs"), ("inputs", "--input"), ("run.args", "COMMAND"),
-        ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
+        ("run.secrets", "--env"), ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
         .. ResumeOptions.Table.Select(row => (row.Field, row.Option)),
         .. ResumeOptions.Table.Select(row => ($"tasks[0].{row.Field}", row.Option)),
         ("tasks[0].map.lines", "--lines"), ("tasks[0].map.jsonLines", "--json-lines"),
@@ -29,9 +29,8 @@ internal static class RunSpec
         ("tasks[0].map.timeout", "--item-timeout"), ("tasks[0].map.count", "--count"),
     ];
 
-    /// <exception cref="UsageException">A variable or label lacks its value, or two options exclude each
-    /// other.</exception>
-    public static JsonObject Of(RunAsked asked, Func<string, string?> environment)
+    /// <exception cref="UsageException">A label lacks its value, or two options exclude each other.</exception>
+    public static JsonObject Of(RunAsked asked)
     {
         if (asked is { Array: not null, Gang: not null })
         {
@@ -55,7 +54,8 @@ internal static class RunSpec
         var run = usesEntryPoint ? new() { ["args"] = List(asked.Command.Select(AsTyped)) } : Program(asked.Command);
         Set(run, "image", asked.Image);
         Set(run, "workdir", asked.Workdir);
-        Set(run, "env", Map(asked.Env, name => Variable(name, environment), AsTyped));
+        Set(run, "env", Map(asked.Env, AsTyped));
+        Set(run, "secrets", Map(asked.Secrets, name => name));
         var resources = new JsonObject();
         Set(resources, "gpus", asked.Gpus);
         Set(resources, "cpus", asked.Cpus);
@@ -74,7 +74,7 @@ internal static class RunSpec
         Set(spec, "queue", asked.Queue);
         if (asked.Priority is { } priority) spec["priority"] = priority;
         Set(spec, "timeLimit", asked.TimeLimit);
-        Set(spec, "labels", Map(asked.Labels, NoValue, text => text));
+        Set(spec, "labels", Map(asked.Labels, text => text));
         Set(spec, "outputs", List(asked.Outputs));
         Set(spec, "files", asked.Files);
         Set(spec, "resources", resources);
@@ -143,20 +143,16 @@ internal static class RunSpec
 
     private static string AsTyped(string text) => text.Replace("${", "$${", StringComparison.Ordinal);
 
-    private static string Variable(string name, Func<string, string?> environment) =>
-        environment(name) ?? throw new UsageException(
-            $"--env {name} takes the value from here, where no variable {name} is set.", $"Use `--env {name}=VALUE`.");
-
     private static string NoValue(string label) =>
         throw new UsageException($"--label '{label}' has no value.", $"Use `--label {label}=yes`.");
 
-    private static JsonObject Map(IReadOnlyList<string> pairs, Func<string, string> missing, Func<string, string> write)
+    private static JsonObject Map(IReadOnlyList<string> pairs, Func<string, string> write)
     {
         var map = new JsonObject();
         foreach (var pair in pairs)
         {
             var at = pair.IndexOf('=', StringComparison.Ordinal);
-            map[at < 0 ? pair : pair[..at]] = write(at < 0 ? missing(pair) : pair[(at + 1)..]);
+            map[at < 0 ? pair : pair[..at]] = write(at < 0 ? NoValue(pair) : pair[(at + 1)..]);
         }
 
         return map;

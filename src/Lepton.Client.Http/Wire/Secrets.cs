@@ -7,6 +7,9 @@ namespace Lepton.Client.Wire;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record NewSecret
 {
+    // A name of this prefix and 32 hex digits asks for a job secret. The answer has its whole name.
+    internal const string JobPrefix = "job:";
+
     /// <summary>Up to 63 letters, digits and <c>-_.</c>.</summary>
     public required string Name { get; init; }
 

@@ -24,6 +24,9 @@ internal sealed class Submission(JobSpec spec, ImmutableArray<string>? notes, Re
     /// <summary>Whether this is a retry without changes.</summary>
     public bool IsUnchanged { get; init; }
 
+    /// <summary>Whether this is a retry that changes no field, of the whole job or of one task.</summary>
+    public bool IsSameProgram { get; init; }
+
     /// <summary>Whether the job exists, and gets another priority, queue or time limit.</summary>
     public bool IsUpdate { get; init; }
 

@@ -23,6 +23,7 @@ internal sealed class SubmitChecks(
     private Func<Submission, CancellationToken, Task>[] InOrder =>
     [
         Queue,
+        JobSecrets,
         Secrets,
         OpenPaths,
         CsvAsLines,
@@ -71,6 +72,18 @@ internal sealed class SubmitChecks(
         return Task.CompletedTask;
     }
 
+    /// <summary>A user's token goes only to a program that this user has submitted.</summary>
+    private Task JobSecrets(Submission job, CancellationToken cancel)
+    {
+        if (job.IsSameProgram || job.ScheduledBy is not null) return Task.CompletedTask;
+        return JobSecret.In(job.Spec).FirstOrDefault(one => one.User != caller.Name) is ({ } variable, _, var user)
+            ? throw LeptonException.Of(
+                ProblemCodes.NotAllowed,
+                $"run.secrets: {variable} is a token of {user}, which only the jobs of {user} may name.",
+                $"Name a secret of your team in its place: --set run.secrets.{variable}=NAME")
+            : Task.CompletedTask;
+    }
+
     /// <summary>Refuses a job that names a secret which its team lacks. It would only fail on the node.</summary>
     private async Task Secrets(Submission job, CancellationToken cancel)
     {
@@ -87,7 +100,9 @@ internal sealed class SubmitChecks(
             ProblemCodes.InvalidSpec,
             $"run.secrets: team {spec.Tenant} has no secret "
             + $"'{missing[0]}'{(missing.Count > 1 ? $", and {missing.Count - 1} more are missing" : "")}.",
-            $"Set it first: lepton secret set {missing[0]}");
+            JobSecret.UserOf(missing[0]) is null
+                ? $"Set it first: lepton secret set {missing[0]}"
+                : "Submit the command again, and pass the token with -e.");
     }
 
     private static Task OpenPaths(Submission job, CancellationToken cancel)

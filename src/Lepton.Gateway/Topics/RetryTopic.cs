@@ -131,6 +131,7 @@ internal sealed class RetryTopic(
         {
             RetryOf = earlier.Job,
             IsUnchanged = isUnchanged,
+            IsSameProgram = options.Changes.IsDefaultOrEmpty,
             PinsFrom = Inherits(options) ? stored : null,
             ResolvesSetups = isReadAgain,
         };

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -9,6 +10,9 @@ namespace Lepton.Client.Cluster;
 internal sealed class SecretTopic(
     Caller caller, RegionDirectory directory, TimeProvider time, MachineAsker asker, Dependents dependents)
 {
+    /// <summary>Matches the start of a job secret's name, which the client chooses.</summary>
+    public const string JobDigest = NewSecret.JobPrefix + "[0-9a-f]{32}";
+
     private const int LongestSecretName = 63;
     private const int LongestSecret = 32 * 1024;
 
@@ -17,7 +21,10 @@ internal sealed class SecretTopic(
 
     public async Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel)
     {
-        var (team, name) = (TeamFor(secret.Team), Checked(secret.Name));
+        var team = TeamFor(secret.Team);
+        var name = Regex.IsMatch(secret.Name, $@"\A{JobDigest}\z")
+            ? $"{secret.Name}:{caller.Name}"
+            : Checked(secret.Name);
         if (secret.Value.Length is 0 or > LongestSecret || secret.Value.Contains('\0', StringComparison.Ordinal))
         {
             throw LeptonException.Of(
@@ -44,6 +51,7 @@ internal sealed class SecretTopic(
         var only = team is null && caller.IsOperator ? (TenantId?)null : TeamFor(team);
         var known = await asker.Ask<SecretsKnown>(Address.Vault(directory.Self), new AskSecrets(0), cancel);
         var shown = known.Secrets.Where(secret => secret.Value is not null && (only is null || secret.Team == only))
+            .Where(secret => JobSecret.UserOf(secret.Name) is null)
             .Select(Of)
             .ToList();
         return new Page<SecretDetail> { Items = [.. shown], Total = shown.Count, Truncated = false };
@@ -60,6 +68,12 @@ internal sealed class SecretTopic(
                 ProblemCodes.NotFound,
                 $"Team {of} has no secret '{name}'.",
                 "`lepton secret list` shows what there is.");
+        }
+
+        if (JobSecret.UserOf(name) is { } user && user != caller.Name && !caller.IsOperator)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotAllowed, $"The secret '{name}' belongs to {user}.", $"Ask {user} or an operator.");
         }
 
         var removed = old with { ChangedAt = time.GetUtcNow(), ChangedBy = caller.Name, Value = null };

@@ -138,12 +138,17 @@ internal sealed class SubmitTopic(
     /// <summary>Another version of Lepton may have stored the same spec under this key with other formatting.</summary>
     private async Task<bool> IsOfSameSpec(SubmitJob message, CancellationToken cancel) =>
         await SpecOf(message.Job, cancel) is { } known
-            && SpecText.IsSame(WithoutUpload(known), WithoutUpload(message.Spec));
+            && SpecText.IsSame(WithoutUploads(known), WithoutUploads(message.Spec));
 
     private async Task<JobSpec?> SpecOf(JobId job, CancellationToken cancel) =>
         (await asker.Try<JobDescription>(Address.Of(job), new DescribeJob(job), cancel))?.Spec;
 
-    /// <summary>A client that repeats a submit in another region uploads the same folder there.</summary>
-    private static string WithoutUpload(JobSpec spec) =>
-        Regex.Replace(spec.Source, @"(?<=uri: ""?artifact:[0-9a-f]{64}""?)\s+region: \S+", "");
+    /// <summary>
+    /// A client that repeats a submit in another region uploads the same folder there. With a renewed key or token, its
+    /// job secrets have other digests.
+    /// </summary>
+    private static string WithoutUploads(JobSpec spec) => Regex.Replace(
+        Regex.Replace(spec.Source, @"(?<=uri: ""?artifact:[0-9a-f]{64}""?)\s+region: \S+", ""),
+        $"{SecretTopic.JobDigest}(?=:)",
+        "job");
 }

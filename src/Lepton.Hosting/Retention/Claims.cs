@@ -18,6 +18,9 @@ internal sealed record Claims(string[] Jobs, string[] Live, string[] Ended, stri
 
     /// <summary>The same for the maps of ended jobs.</summary>
     public byte[]? EndedResults { get; init; }
+
+    /// <summary>The ids of the job secrets that its jobs, schedules and services name; null: it does not say.</summary>
+    public string[]? Secrets { get; init; }
 }
 
 [JsonSourceGenerationOptions(

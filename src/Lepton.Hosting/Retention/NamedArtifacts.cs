@@ -23,6 +23,7 @@ internal sealed class NamedArtifacts
     private readonly Dictionary<string, ArtifactStanding> _standings = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ArtifactStanding> _indexes = new(StringComparer.Ordinal);
     private readonly HashSet<JobId> _liveJobs = [];
+    private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);
     private readonly List<(byte[] Filter, ArtifactStanding Standing)> _results = [];
     private readonly Func<string, CancellationToken, Task<byte[]?>> _peek;
 
@@ -86,6 +87,7 @@ internal sealed class NamedArtifacts
             [.. hashes[ArtifactStanding.Ended]],
             [.. named._indexes.Keys])
         {
+            Secrets = [.. named._secrets],
             LiveResults = named._results.Find(one => one.Standing == ArtifactStanding.Live).Filter,
             EndedResults = named._results.Find(one => one.Standing == ArtifactStanding.Ended).Filter,
         };
@@ -228,6 +230,7 @@ internal sealed class NamedArtifacts
 
     private void Add(JobSpec spec, ArtifactStanding standing)
     {
+        _secrets.UnionWith(JobSecret.In(spec).Select(secret => Secret.IdOf(spec.Tenant, secret.Name)));
         foreach (var group in spec.Groups.OrEmpty())
         {
             foreach (var input in group.Inputs.OrEmpty()) AddInput(input, standing);

@@ -19,7 +19,8 @@ internal sealed partial class RetentionService(
     PeerClaims? peers = null,
     IGrainFactory? grains = null,
     RegionDirectory? directory = null,
-    UploadSweep? uploads = null) : BackgroundService
+    UploadSweep? uploads = null,
+    IRegionGateway? gateway = null) : BackgroundService
 {
     /// <summary>One sweep: rows first, so that nothing names the logs and artifacts that go with them.</summary>
     internal async Task<(int Rows, int Logs, int Artifacts)> Sweep(CancellationToken cancel)
@@ -38,6 +39,11 @@ internal sealed partial class RetentionService(
         if (goneArtifacts > 0 && brought is not null) await brought.Sweep(cancel);
         if (heldBytes is { } held) LogHeld(options.MaxArtifactBytes, held);
         if (uploads is not null) await uploads.Run(now, cancel);
+        if (gateway is not null && directory is not null)
+        {
+            await new JobSecretSweep(store, gateway, directory.Self, Others).Run(now, cancel);
+        }
+
         return (rows, goneLogs, goneArtifacts);
     }
 

@@ -48,6 +48,18 @@ public sealed class SshTests(SshFleet fleet) : IClassFixture<SshFleet>
     }
 
     [Fact]
+    public async Task A_token_of_the_shell_reaches_the_task_and_no_teammate()
+    {
+        var (kim, lee) = (await fleet.SignIn("kim", "nlp"), await fleet.SignIn("lee", "nlp"));
+        await kim.Run("HF_TOKEN=made-up-token lepton run -d --name private -e HF_TOKEN sleep 600");
+
+        Assert.Equal("made-up-token\n", await kim.Run("lepton ssh private printenv HF_TOKEN"));
+        Assert.DoesNotContain("made-up", await lee.Run("lepton get job private -o yaml"), StringComparison.Ordinal);
+        await lee.IsRefused("lepton exec private printenv HF_TOKEN", "only kim may enter it");
+        await kim.Run("lepton cancel private");
+    }
+
+    [Fact]
     public async Task Only_a_valid_key_of_the_team_enters_and_ssh_checks_the_host_key()
     {
         var (bob, eve) = (await fleet.SignIn("bob", "nlp"), await fleet.SignIn("eve", "vision", "operator"));

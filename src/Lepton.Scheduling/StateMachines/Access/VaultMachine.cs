@@ -10,6 +10,7 @@ namespace Lepton.Scheduling.StateMachines.Access;
 public sealed class VaultMachine(RegionId region, RegionSettings settings) : IStateMachine
 {
     /// <summary>Secrets of the fleet at most, removed ones among them.</summary>
+    /// <remarks>The job secrets of each user count apart, against the same limits.</remarks>
     public const int MostSecrets = 2_000;
 
     /// <summary>Size of all values together.</summary>
@@ -89,13 +90,25 @@ public sealed class VaultMachine(RegionId region, RegionSettings settings) : ISt
 
     private Refused? Refusal(ImmutableArray<Secret> secrets)
     {
-        var more = secrets.Count(secret => !_secrets.ContainsKey(secret.Id));
-        var bytes = _secrets.Values.Concat(secrets).Sum(secret => (long)(secret.Value?.Cipher.Length ?? 0));
-        if (_secrets.Count + more <= MostSecrets && bytes <= MostBytes) return null;
-        return new Refused(
-            RefusalCode.LimitReached,
-            $"There are {_secrets.Count:N0} secrets of {bytes >> 10:N0} KiB in all; the limits are {MostSecrets:N0} and {MostBytes >> 10:N0} KiB.",
-            "Remove some that nobody needs.");
+        foreach (var changed in secrets.GroupBy(UserOf))
+        {
+            var user = changed.Key;
+            var after = changed.UnionBy(_secrets.Values.Where(secret => UserOf(secret) == user), secret => secret.Id)
+                .Where(secret => user is null || secret.Value is not null).ToList();
+            var bytes = after.Sum(secret => (long)(secret.Value?.Cipher.Length ?? 0));
+            if (after.Count <= MostSecrets && bytes <= MostBytes) continue;
+            return new Refused(
+                RefusalCode.LimitReached,
+                $"{(user is null ? "The fleet" : $"User {user}")} would have {after.Count:N0} secrets of "
+                + $"{bytes >> 10:N0} KiB in all; the limits are {MostSecrets:N0} and {MostBytes >> 10:N0} KiB.",
+                user is null ? "Remove some that nobody needs." : "Store the token with `lepton secret set`.");
+        }
+
+        return null;
+
+        static string? UserOf(Secret secret) => JobSecret.UserOf(secret.Name) is { } user
+            ? $"{user} of team {secret.Team}"
+            : null;
     }
 
     /// <returns>True when something has changed by it.</returns>

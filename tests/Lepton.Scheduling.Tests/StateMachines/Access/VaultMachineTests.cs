@@ -55,6 +55,19 @@ public sealed class VaultMachineTests
         Assert.Empty(Secrets(vault));
     }
 
+    [Fact]
+    public void The_job_secrets_of_each_user_have_a_limit_of_their_own()
+    {
+        var vault = Machine();
+        var many = Enumerable.Range(0, VaultMachine.MostSecrets).Select(i => ASecret($"job:{i}:ada")).ToList();
+        Assert.IsType<Ack>(vault.Ask(new ShareSecrets([.. many], [])));
+
+        Assert.IsType<Refused>(vault.Ask(new ShareSecrets([ASecret("job:more:ada")], [])));
+        Assert.IsType<Ack>(vault.Ask(new ShareSecrets([many[0], ASecret("job:0:bob"), ASecret("of-team")], [])));
+        vault.Ask(new ShareSecrets([many[0] with { ChangedAt = many[0].ChangedAt.AddSeconds(1), Value = null }], []));
+        Assert.IsType<Ack>(vault.Ask(new ShareSecrets([ASecret("job:more:ada")], [])));
+    }
+
     private static MachineHarness Machine(RegionId? region = null) =>
         new MachineHarness(() => new VaultMachine(region ?? Some.East, Some.Settings(region))).Activate();
 
