@@ -50,7 +50,11 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
             settings.ChecksAtOnce,
             signal => _news?.Learnt(signal),
             clock,
-            log);
+            log)
+        {
+            // Each package that brings or removes a library has ldconfig write this file anew.
+            Installation = static () => Linux.FileCalls.StateOf("/etc/ld.so.cache"),
+        };
         _troubled = new TroubledDevices(settings, Checks, clock);
         Holds = new HoldBook(_driver, clock, log);
     }

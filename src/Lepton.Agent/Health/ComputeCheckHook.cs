@@ -4,7 +4,7 @@ using Lepton.Model;
 
 namespace Lepton.Agent.Health;
 
-/// <summary>Keeps compute checks off the GPUs of an attempt, and checks them after its early failure.</summary>
+/// <summary>Checks the driver before an attempt, and its GPUs after an early failure, but never in between.</summary>
 internal sealed class ComputeCheckHook(Assignment assignment, ComputeChecks checks, TimeProvider clock)
     : IAttemptHook, IDisposable
 {
@@ -29,6 +29,9 @@ internal sealed class ComputeCheckHook(Assignment assignment, ComputeChecks chec
     {
         if (AsksForCheck(assignment)) await Wait(checks.Run(checks.Free()), cancel);
         await Wait(checks.RunningOn(_devices), cancel);
+
+        // A program that falls back to the CPU would succeed, so no failure would lead to a check.
+        await Wait(checks.CheckDriver(assignment.Attempt.Task.Job, _devices), cancel);
 
         // The grant of a closed GPU is older than its verdict, or comes from a region that keeps none.
         return checks.ReportClosed(_devices) is { } closed

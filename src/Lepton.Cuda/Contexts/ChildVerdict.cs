@@ -11,7 +11,12 @@ internal sealed record ChildVerdict(ComputeOutcome Outcome, int Code, string Tex
 
     public const string Reset = "Read dmesg, and reset the GPU or restart the machine.";
 
+    /// <summary>Follows the name of a library that cannot be loaded.</summary>
+    public const string NoLibrary = "is not here. Install the NVIDIA driver, or set the library's path.";
+
     private const string Mark = "verdict";
+
+    public bool LacksLibrary => Text.EndsWith(NoLibrary, StringComparison.Ordinal);
 
     /// <summary>The GPU is out of memory, or another process holds it in exclusive mode.</summary>
     public static bool IsInUse(int code) => code is 2 or 46;

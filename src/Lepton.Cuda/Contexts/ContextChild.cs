@@ -61,7 +61,7 @@ public static unsafe class ContextChild
         {
             if (!NativeLibrary.TryLoad(library, out var handle))
             {
-                Missing = $"{library} is not here. Install the NVIDIA driver, or set the library's path.";
+                Missing = $"{library} {ChildVerdict.NoLibrary}";
                 return false;
             }
 

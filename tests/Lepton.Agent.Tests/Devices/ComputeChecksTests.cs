@@ -5,6 +5,7 @@ using Lepton.Agent.Tests.Kit;
 using Lepton.Cuda.Contexts;
 using Lepton.Model;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Agent.Tests.Devices;
 
@@ -92,6 +93,55 @@ public sealed class ComputeChecksTests
         end = await hook.Ended(end, new(new(cause, 1, ""), now.AddMinutes(-minutes), false), CancellationToken.None);
 
         Assert.Equal(judged, $"{end.Cause}, {end.ProgramCause}");
+    }
+
+    [Theory]
+    [InlineData(803)]
+    [InlineData(999)]
+    [InlineData(null)]
+    public async Task No_task_starts_where_CUDA_has_stopped_working_until_it_works_again(int? code)
+    {
+        await using var bench = new Bench();
+        var said = s_passed;
+        var checks = With(_ => Task.FromResult(said));
+        await checks.Run(_gpus);
+        async Task<AttemptEnd?> Start()
+        {
+            var assignment = bench.Assignment(["true"]) with { Devices = [SessionKit.Grant("a")] };
+            using var hook = ComputeCheckHook.For(assignment, checks, TimeProvider.System)!;
+            return await hook.BeforeStart(CancellationToken.None);
+        }
+
+        said = code is null
+            ? new(ComputeOutcome.NotChecked, 0, $"libcuda.so.1 {ChildVerdict.NoLibrary}")
+            : ChildVerdict.Of("cuInit", code.Value);
+        Assert.True(await Start() is { Cause: AttemptEndCause.NotStarted, IsNodeFault: true, ProgramCause: null });
+
+        said = s_passed;
+        await checks.Run(_gpus);
+        Assert.Null(await Start());
+    }
+
+    [Fact]
+    public async Task Tasks_of_one_job_share_a_check_of_the_driver_until_it_is_old_or_libraries_change()
+    {
+        var (clock, count) = (new FakeTimeProvider(), 0);
+        var driver = new DriverChecks(clock);
+        async Task<int> Start(string job, string libraries = "old")
+        {
+            await driver.Ensure("a", new JobId(new RegionId("r"), job), libraries, () =>
+            {
+                clock.Advance(TimeSpan.FromMilliseconds(500));
+                return Task.FromResult(++count > 0);
+            });
+            return count;
+        }
+
+        Assert.Equal((1, 1, 2), (await Start("array"), await Start("array"), await Start("other")));
+        clock.Advance(TimeSpan.FromSeconds(9));
+        Assert.Equal(2, await Start("array"));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal((3, 4), (await Start("array"), await Start("array", "new")));
     }
 
     [Fact]

@@ -23,6 +23,11 @@ internal sealed class ComputeChecks(
     private readonly Dictionary<AttemptId, IReadOnlyList<string>> _claims = [];
     private readonly Dictionary<string, Task<ComputeCheck>> _running = [];
     private readonly Dictionary<string, ComputeCheck> _verdicts = [];
+    private readonly DriverChecks _driver = new(clock);
+    private volatile bool _hasWorked;
+
+    /// <summary>Returns a value that changes when libraries are installed on the machine.</summary>
+    public Func<object?> Installation { get; init; } = static () => null;
 
     /// <summary>The verdict of this agent that stands; null: it has not checked the GPU.</summary>
     public ComputeCheck? Of(string uuid)
@@ -74,18 +79,20 @@ internal sealed class ComputeChecks(
         }
     }
 
+    /// <summary>Closes GPUs if CUDA no longer starts for a job's task on these devices.</summary>
+    public Task CheckDriver(JobId job, IReadOnlyList<string> uuids) =>
+        uuids.Intersect(gpus()).FirstOrDefault() is { } uuid && Of(uuid) is not { Closes: true }
+            ? _driver.Ensure(uuid, job, Installation(), () => CheckDriver(uuid))
+            : Task.CompletedTask;
+
     /// <summary>Returns the verdict that explains the failure of an attempt on these devices, or null.</summary>
     public async Task<ComputeCheck?> Blame(IReadOnlyList<string> uuids)
     {
         var own = uuids.Intersect(gpus()).ToList();
         if (own.Count == 0) return null;
-        if (await Run(own) is [])
-        {
-            // Other attempts share the GPU, so only the driver is checked.
-            var driver = await Ask(own[0], computes: false);
-            if (driver.Closes) Record(own[0], driver);
-        }
 
+        // If other attempts share the GPU, only the driver is checked.
+        if (await Run(own) is []) await CheckDriver(own[0]);
         var worst = own.Select(Of).Where(verdict => verdict is { Closes: true }).MaxBy(verdict => verdict!.Outcome);
 
         // The cause may be the machine's, and the next attempt would then fail on the next GPU.
@@ -94,6 +101,13 @@ internal sealed class ComputeChecks(
     }
 
     private bool IsClaimed(string uuid) => _claims.Values.Any(claimed => claimed.Contains(uuid));
+
+    private async Task<bool> CheckDriver(string uuid)
+    {
+        var verdict = await Ask(uuid, computes: false);
+        if (verdict.Closes) Record(uuid, verdict);
+        return !verdict.Closes;
+    }
 
     private async Task<ComputeCheck> Check(string uuid)
     {
@@ -112,8 +126,12 @@ internal sealed class ComputeChecks(
         await _children.WaitAsync();
         try
         {
-            var (outcome, code, text) = await child(uuid, computes);
-            return new(outcome, code, text, clock.GetUtcNow());
+            var said = await child(uuid, computes);
+            if (said.Outcome is ComputeOutcome.Passed or ComputeOutcome.ContextOnly) _hasWorked = true;
+
+            // An update has removed the library, so tasks do not find it either.
+            var outcome = said.LacksLibrary && _hasWorked ? ComputeOutcome.DriverFailed : said.Outcome;
+            return new(outcome, said.Code, said.Text, clock.GetUtcNow());
         }
         finally
         {
