@@ -61,6 +61,8 @@ internal sealed record AgentParts(
     /// <summary>Whether a process task can get mounts of its own.</summary>
     public Func<Task<bool>> MayMount { get; init; } = Attempts.MountNamespace.IsAllowed;
 
+    public Volumes.ReadOnlyVolumes ReadOnlyVolumes { get; } = new();
+
     /// <summary>Where the kernel holds each attempt to its CPU and memory; null: it does not.</summary>
     public CgroupTree? Cgroups { get; init; }
 

@@ -89,7 +89,7 @@ internal static class AttemptWiring
             task.Replica is { } replica
                 ? new AttemptServing(replica, assignment, folder, parts.Replicas, clock, reports)
                 : null,
-            new EnvironmentHook(assignment, parts.Environments, () => parts.Devices.CudaVersion),
+            new EnvironmentHook(assignment, folder, parts.Environments, () => parts.Devices.CudaVersion),
             inputs,
             shared,
             separate,
@@ -121,9 +121,11 @@ internal static class AttemptWiring
         var series = parts.LeftSeries?.ShipperOf(attempt, folder.Series);
         var log = new AttemptLog(attempt, folder, output, series, parts.LogLimits, parts.LastWords, parts.Log);
         var preparation = new Preparation(
-            assignment, folder, hooks, node, parts.Volumes, parts.Devices, parts.Limits, staging, inputs, maps,
-            restore)
+            assignment, folder, hooks, node, parts.Volumes, parts.ReadOnlyVolumes, parts.Devices, parts.Limits, staging,
+            inputs, maps, restore)
         {
+            IsContained = task.Image is not null || parts.Pods is not null,
+            MayMount = parts.MayMount,
             Images = parts.Apptainer,
         };
         var monitor = new AttemptMonitor(

@@ -152,6 +152,15 @@ internal sealed class SiloFleet : IFleet, IAsyncDisposable
     /// <summary>Asks again and again until it holds. What cannot be reached yet counts as not yet.</summary>
     public Task Eventually(string what, string region, Func<ILepton, Task<bool>> holds) => Fleet.Eventually(what, Client(region), holds, () => Output);
 
+    /// <summary>An agent that cannot mount takes a volume with <c>ro</c> only if its modes forbid writing.</summary>
+    public static void MakeReadOnly(string folder)
+    {
+        foreach (var path in Directory.GetFileSystemEntries(folder).Append(folder))
+        {
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, (UnixFileMode)0b101_101_101);
+        }
+    }
+
     public ValueTask DisposeAsync()
     {
         for (var left = Programs.OfHome(Home); left.Count > 0; left = Programs.OfHome(Home))
@@ -160,7 +169,7 @@ internal sealed class SiloFleet : IFleet, IAsyncDisposable
         }
 
         foreach (var process in _silos.Values.Concat(_agents)) process.Dispose();
-        Directory.Delete(Home, recursive: true);
+        Linux.FileCalls.DeleteFolder(System.Text.Encoding.UTF8.GetBytes(Home));
         return ValueTask.CompletedTask;
     }
 

@@ -3,7 +3,7 @@ using Lepton.Linux;
 
 namespace Lepton.Agent.Attempts;
 
-/// <summary>Gives a process task the mounts of its <see cref="TaskView"/>, which no other process sees.</summary>
+/// <summary>Gives a process task its <see cref="TaskView"/> and read-only folders, by mounts of its own.</summary>
 /// <remarks>
 /// The kernel drops a mount when its folder is removed in another namespace, and other attempts come and go at these
 /// paths. So an empty file system covers the folder that holds them, and the paths are made in that.
@@ -12,6 +12,8 @@ internal static class MountNamespace
 {
     private const string SystemPath = "/usr/bin:/bin", Cover = "mount -n -t tmpfs -o mode=755,size=1m lepton";
 
+    private const string Remount = "mount -n -c -o remount,bind,ro";
+
     private const UnixFileMode Passable = FileRights.OwnerOnly | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     private static readonly string[] s_unshare =
@@ -19,7 +21,11 @@ internal static class MountNamespace
 
     private static readonly Lazy<Task<bool>> s_isAllowed = new(async () => Environment.IsPrivilegedProcess
         && (await EngineCall.Run(
-            s_unshare[0], [.. s_unshare[1..], $"PATH={SystemPath}; cd /tmp && {Cover} . && mount -n -c --bind . /tmp"],
+            s_unshare[0],
+            [
+                .. s_unshare[1..],
+                $"PATH={SystemPath}; cd /tmp && {Cover} . && mount -n -c --bind . /tmp && {Remount} /tmp",
+            ],
             TimeSpan.FromMinutes(1), CancellationToken.None)).Ok);
 
     /// <summary>A user namespace would break sudo and rootless containers in a task, so only root mounts.</summary>
@@ -54,10 +60,17 @@ internal static class MountNamespace
 
     /// <summary>Returns the command, run with the attempt's mounts.</summary>
     /// <param name="start">The folder that the command begins in. It may exist only among those mounts.</param>
-    public static IReadOnlyList<string> Wrap(AttemptFolder folder, IReadOnlyList<string> command, string start)
+    public static IReadOnlyList<string> Wrap(
+        AttemptFolder folder, IReadOnlyList<string> command, string start, ReadOnlyMounts? readOnly = null)
     {
-        if (folder.View is not { Mounted: [_, ..] paths }) return command;
-        var (home, steps) = (folder.View.Home ?? folder.Home, new List<string>());
+        var paths = folder.View.Mounted;
+        if (paths.Count == 0 && readOnly is null) return command;
+        var home = folder.View.Home ?? folder.Home;
+        List<string> steps =
+        [
+            .. (readOnly?.Bound ?? []).Select(path => $"mount -n -c --rbind {Quoted(path)} {Quoted(path)}"),
+            .. (readOnly?.ReadOnly ?? []).Select(path => $"{Remount} {Quoted(path)}"),
+        ];
         var covers = paths.Select(CoverOf).ToHashSet();
 
         // The shell enters a folder before it is covered, and so can still mount it afterwards.

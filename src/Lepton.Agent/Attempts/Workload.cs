@@ -24,6 +24,9 @@ internal sealed record Workload(
     /// <summary>Folders of the node that the task reads, and that a container cannot write to.</summary>
     public IReadOnlyList<string> ReadOnlyFolders { get; init; } = [];
 
+    /// <summary>What a task without an image cannot write to; null: nothing is mounted for that.</summary>
+    public ReadOnlyMounts? ReadOnlyMounts { get; init; }
+
     public IReadOnlyList<MappedFolder> MappedFolders { get; init; } = [];
 
     /// <summary>The task's image, with the path of its volume filled in.</summary>

@@ -14,4 +14,10 @@ internal sealed record WorkloadDraft(
 
     /// <inheritdoc cref="Workload.ReadOnlyFolders"/>
     public List<string> ReadOnlyFolders { get; } = [];
+
+    /// <summary>The task runs in a container or pod, or gets mounts of its own.</summary>
+    public Func<Task<bool>> HasMounts { get; init; } = static () => Task.FromResult(false);
+
+    /// <summary>Read-only folders that a process must not write to either. They need <see cref="HasMounts"/>.</summary>
+    public List<string> ProtectedFolders { get; } = [];
 }

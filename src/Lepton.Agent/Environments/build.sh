@@ -13,6 +13,11 @@ cd "$files" || exit
 file=$files/${LEPTON_SETUP_FILE:-}
 python=${LEPTON_SETUP_PYTHON:-}
 export UV_NO_WRAP=1 UV_NO_PROGRESS=1
+# Python cannot cache its bytecode in a read-only environment, and each task would compile what it imports.
+export UV_COMPILE_BYTECODE="${UV_COMPILE_BYTECODE:-1}"
+if [ -n "${LEPTON_SETUP_COPIES:-}" ]; then
+  export UV_LINK_MODE="${UV_LINK_MODE:-copy}" MAMBA_ALWAYS_COPY="${MAMBA_ALWAYS_COPY:-true}"
+fi
 if [ -n "${LEPTON_SETUP_OWN_CACHES:-}" ]; then
   export UV_CACHE_DIR="${UV_CACHE_DIR:-$LEPTON_CACHE_DIR/uv}" PIP_CACHE_DIR="${PIP_CACHE_DIR:-$LEPTON_CACHE_DIR/pip}"
   export MAMBA_ROOT_PREFIX="${MAMBA_ROOT_PREFIX:-$LEPTON_CACHE_DIR/mamba}"
@@ -69,6 +74,10 @@ case $LEPTON_SETUP_KIND in
     bash -e "$@"
     ;;
 esac
+
+if [ -d "$LEPTON_ENV_HOME/python" ]; then
+  "$LEPTON_ENV_DIR/bin/python" -m compileall -qq "$LEPTON_ENV_HOME/python" >/dev/null 2>&1 || :
+fi
 
 # Only an editable install needs the copy later.
 cd /

@@ -23,6 +23,9 @@ if [ ! -e "$LEPTON_ENV_HOME/ready" ]; then
 fi
 [ $# != 0 ] || exit 0
 
+# The agent records what was built before a command can change it.
+while [ -n "${LEPTON_SETUP_SEAL:-}" ] && [ ! -e "$LEPTON_SETUP_SEAL" ]; do sleep 0.1; done
+
 export PATH="$LEPTON_ENV_DIR/bin${PATH:+:$PATH}"
 [ ! -e "$LEPTON_ENV_DIR/pyvenv.cfg" ] || export VIRTUAL_ENV="$LEPTON_ENV_DIR"
 if [ -d "$LEPTON_ENV_DIR/conda-meta" ]; then
@@ -38,7 +41,7 @@ PAIRS
 fi
 unset LEPTON_ENV_HOME LEPTON_SETUP_BUILD LEPTON_SETUP_KIND LEPTON_SETUP_FILE LEPTON_SETUP_SCRIPT \
   LEPTON_SETUP_PYTHON LEPTON_SETUP_PIP LEPTON_SETUP_SECONDS LEPTON_SETUP_OWN_CACHES LEPTON_SETUP_EXTRAS \
-  LEPTON_SETUP_CUDA LEPTON_SETUP_TASK_VARIABLES
+  LEPTON_SETUP_CUDA LEPTON_SETUP_TASK_VARIABLES LEPTON_SETUP_SEAL LEPTON_SETUP_COPIES
 
 # Conda packages set variables by scripts of their own, which are often written for bash.
 for script in "$LEPTON_ENV_DIR"/etc/conda/activate.d/*.sh; do

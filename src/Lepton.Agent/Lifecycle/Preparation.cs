@@ -19,6 +19,7 @@ internal sealed class Preparation(
     AttemptHooks hooks,
     NodeId node,
     IReadOnlyList<Volume> nodeVolumes,
+    ReadOnlyVolumes readOnlyVolumes,
     IAttemptDevices devices,
     TaskLimits limits,
     Staging staging,
@@ -28,6 +29,12 @@ internal sealed class Preparation(
 {
     /// <summary>Null: this agent does not run images with Apptainer.</summary>
     public ApptainerImages? Images { get; init; }
+
+    /// <summary>The task runs in a container or pod, which sees only what is mounted for it.</summary>
+    public bool IsContained { get; init; }
+
+    /// <summary>Whether processes can get a mount namespace.</summary>
+    public required Func<Task<bool>> MayMount { get; init; }
 
     public long? RemoteBytes => inputs.RemoteBytes;
 
@@ -39,6 +46,7 @@ internal sealed class Preparation(
             throw new PreparationException("The task has no command.");
         var reserved = await hooks.Reserve(cancel);
         var volumes = await TaskVolumes.Open(nodeVolumes, run, reserved.User, cancel);
+        var toProtect = await VolumesToProtect(volumes, reserved.User, cancel);
         await StageInputs(reserved, cancel);
         if (run.Template.Files is { } files) await staging.Files(files, folder, cancel);
         await staging.Upstream(run, folder, cancel);
@@ -67,8 +75,15 @@ internal sealed class Preparation(
             seesAllGpus: Images is not null);
         volumes.AddTo(variables, run.Template);
 
-        var draft = new WorkloadDraft(command, variables, input, reserved.User);
+        var draft = new WorkloadDraft(command, variables, input, reserved.User)
+        {
+            HasMounts = async () => IsContained || await MayMount(),
+        };
         await hooks.Prepare(draft, cancel);
+        List<string> shared = [.. draft.SharedFolders, .. volumes.Paths(areWritable: true)];
+        var mounts = IsContained
+            ? null
+            : ReadOnlyMounts.Of([.. toProtect, .. draft.ProtectedFolders], [.. shared, folder.Shared ?? folder.Home]);
         List<MappedFolder> mapped = TaskMounts.CheckpointOf(run.Template, folder) is { } saves ? [saves] : [];
         if (run.Template.Image is not null && folder.View.Mounted.Count > 0)
         {
@@ -88,7 +103,8 @@ internal sealed class Preparation(
             User = reserved.User,
             Image = run.Template.Image is { } image ? Expand(image) : null,
             MappedFolders = mapped,
-            SharedFolders = [.. draft.SharedFolders, .. volumes.Paths(areWritable: true)],
+            ReadOnlyMounts = mounts,
+            SharedFolders = shared,
             ReadOnlyFolders = [.. volumes.Paths(areWritable: false), .. draft.ReadOnlyFolders],
         };
     }
@@ -115,6 +131,25 @@ internal sealed class Preparation(
         var (words, remark) = await Task.Run(() => new ResumeArguments(task, source, roots, path).Fill(valueOf));
         folder.AddToLog([folder.AsSeen(remark)]);
         return words;
+    }
+
+    /// <summary>A process sees all volumes of its node, so those that it does not name get mounts too.</summary>
+    /// <exception cref="PreparationException">A named one can be neither mounted nor left to its modes.</exception>
+    private async Task<List<string>> VolumesToProtect(TaskVolumes named, TeamUser? user, CancellationToken cancel)
+    {
+        if (IsContained || nodeVolumes.All(volume => volume.IsWritable)) return [];
+        if (await MayMount())
+        {
+            var others = nodeVolumes.Except(named.All).Where(volume => !volume.IsWritable);
+            return [.. named.Paths(areWritable: false), .. await readOnlyVolumes.Answering(others)];
+        }
+
+        foreach (var volume in named.All.Where(volume => !volume.IsWritable))
+        {
+            await readOnlyVolumes.RequireUnwritable(volume, user, cancel);
+        }
+
+        return [];
     }
 
     private Task StageInputs(Reservation reserved, CancellationToken cancel) =>

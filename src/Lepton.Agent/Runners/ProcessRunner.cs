@@ -36,7 +36,7 @@ internal sealed class ProcessRunner(
             (folder, start) = (workload.Folder.Work, "/");
         }
 
-        if (hasMounts) command = MountNamespace.Wrap(workload.Folder, command, start);
+        if (hasMounts) command = MountNamespace.Wrap(workload.Folder, command, start, workload.ReadOnlyMounts);
 
         var launch = sessions.LaunchOf(workload, folder, await InGroup(workload, command, cancel), variables);
         return async () =>

@@ -106,7 +106,7 @@ internal sealed class SessionPlanner(
             start = seen = "/";
         }
 
-        if (image is null) command = MountNamespace.Wrap(folder, command, seen);
+        if (image is null) command = MountNamespace.Wrap(folder, command, seen, setting.ReadOnlyMounts);
         if (cgroups?.Of(assignment.Attempt) is { Exists: true } group) command = group.Wrap(command);
         command = confinement?.Wrap(assignment, command) ?? command;
         return new SessionLaunch(command, variables, start, $"{Marker}={_id}", setting.User);

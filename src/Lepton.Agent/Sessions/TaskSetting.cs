@@ -5,10 +5,15 @@ namespace Lepton.Agent.Sessions;
 /// <summary>The variables, working folder and user that a task was started with. It holds no secret.</summary>
 internal sealed record TaskSetting(IReadOnlyDictionary<string, string> Variables, string WorkFolder, TeamUser? User)
 {
+    public ReadOnlyMounts? ReadOnlyMounts { get; init; }
+
     public static TaskSetting Of(Workload workload) => new(
         workload.Variables,
         Path.GetFullPath(Path.Combine(workload.Folder.Work, workload.WorkFolder ?? "")),
-        workload.User);
+        workload.User)
+    {
+        ReadOnlyMounts = workload.ReadOnlyMounts,
+    };
 
     /// <summary>Returns null if the agent that started the task left no record.</summary>
     public static TaskSetting? Read(AttemptFolder folder) =>

@@ -45,7 +45,54 @@ public sealed class EnvironmentStoreTests : IDisposable
         Assert.Equal(["busy"], Directory.GetDirectories(EnvironmentStore.CachesIn(_state)).Select(Path.GetFileName));
     }
 
-    private AttemptId Build(EnvironmentStore store, string key, int daysAgo, string team = "default")
+    [Theory]
+    [InlineData("env/version", true)]
+    [InlineData("env/new", true)]
+    [InlineData("env/__pycache__/version.pyc", false)]
+    public void An_environment_that_a_running_task_has_changed_is_not_given_out_by_the_next_agent(
+        string written, bool isChange)
+    {
+        var (store, running, later) = (NewStore(), Of("a"), Of("a"));
+        var home = store.Enter(running, null).Environment!.Home;
+        Write(home, "env/version", "1");
+        Write(home, "ready", "");
+        Assert.True(store.Seal(running.Attempt));
+        Write(home, written, "22");
+
+        store = NewStore();
+        store.Adopt(running);
+        var given = store.Enter(later, null, hasMounts: true).Environment!;
+
+        Assert.Equal((isChange, !isChange, !isChange), (given.Home != home, given.WasReady, given.IsReadOnly));
+        Assert.Equal(isChange, store.Keys().IsEmpty);
+        Assert.True(Directory.Exists(home));
+        store.Leave(running.Attempt);
+        store.Reclaim();
+        Assert.Equal([given.Home], Directory.GetDirectories(EnvironmentStore.EnvironmentsIn(_state)));
+    }
+
+    [Theory]
+    [InlineData(-1, true)]
+    [InlineData(1, false)]
+    public void An_environment_without_a_seal_is_kept_unless_a_file_is_newer_than_its_build(int hours, bool isKept)
+    {
+        var home = Path.Combine(EnvironmentStore.EnvironmentsIn(_state), "a");
+        Write(home, "env/version", "1");
+        Write(home, "ready", "");
+        File.SetLastWriteTimeUtc($"{home}/env/version", DateTime.UtcNow.AddHours(hours));
+
+        Assert.Equal(isKept, NewStore().Enter(Of("a"), null).Environment!.WasReady);
+    }
+
+    private static void Write(string home, string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName($"{home}/{name}")!);
+        File.WriteAllText($"{home}/{name}", text);
+    }
+
+    private EnvironmentStore NewStore() => new(_state, TimeProvider.System) { IsDiskLow = _ => false };
+
+    private Assignment Of(string key, string team = "default")
     {
         var task = new TaskId(new JobId(new RegionId("us-east"), "job"), _tasks++);
         var template = new TaskTemplate
@@ -57,9 +104,15 @@ public sealed class EnvironmentStoreTests : IDisposable
         };
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var run = new RunSpec(task, "job", new TenantId(team), template, 0, null, none, [], 50, default);
-        var home = store.Enter(new Assignment(new AttemptId(task, 1), default, run), null).Environment!.Home;
+        return new Assignment(new AttemptId(task, 1), default, run);
+    }
+
+    private AttemptId Build(EnvironmentStore store, string key, int daysAgo, string team = "default")
+    {
+        var assignment = Of(key, team);
+        var home = store.Enter(assignment, null).Environment!.Home;
         File.WriteAllText(Path.Combine(home, "ready"), "");
         Directory.SetLastWriteTimeUtc(home, DateTime.UtcNow.AddDays(-daysAgo));
-        return new AttemptId(task, 1);
+        return assignment.Attempt;
     }
 }

@@ -1,8 +1,11 @@
+using System.Diagnostics;
+using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Agent.Tests.Runners;
 using Lepton.Agent.Volumes;
+using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Tests.Shared;
 
@@ -12,7 +15,7 @@ public sealed class VolumeTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("lepton-volumes-").FullName;
 
-    public void Dispose() => Directory.Delete(_root, recursive: true);
+    public void Dispose() => new ConfinedFolder(_root).Delete();
 
     [Theory]
     [InlineData(false)]
@@ -23,6 +26,7 @@ public sealed class VolumeTests : IDisposable
         var (program, hasInit) = inContainer ? await PodmanRunnerTests.Podman : ("", false);
         await using var bench = new Bench(containers: state => new(EngineKind.Podman, program, state, hasInit));
         var host = Host(bench, Mounted("data", ",ro"), Mounted("scratch", ",teams=default"), Mounted("other"));
+        if (!Environment.IsPrivilegedProcess) await Chmod("a-w", "data");
         var script = $"""
             [ "$1" = "$LEPTON_VOLUME_DATA" -a "$2" = "$CHECKPOINT_DIR" ] || exit 1
             read -r word <"$1/words"; echo "$word" >>"$CHECKPOINT_DIR/seen"
@@ -44,11 +48,66 @@ public sealed class VolumeTests : IDisposable
             host.Start(assignment);
             var end = await bench.Reports.HasEnded(assignment.Attempt);
             Assert.Equal((3, null, true), (end.ExitCode, end.CheckpointRef, end.SavedToVolume));
-            Assert.Equal(inContainer ? "" : "writes\nsees\n", bench.Data.Log(assignment.Attempt));
+            Assert.Equal(inContainer ? "" : "sees\n", bench.Data.Log(assignment.Attempt));
         }
 
         Assert.Equal("word\nword\n", File.ReadAllText($"{_root}/scratch/run/7/seen"));
         await host.Drained();
+    }
+
+    [Theory]
+    [InlineData("data")]
+    [InlineData(null)]
+    [IntegrationTier]
+    public async Task A_process_cannot_write_to_a_read_only_volume_whether_it_names_it_or_not(string? named)
+    {
+        Assert.SkipUnless(await MountNamespace.IsAllowed(), "The agent's user cannot mount.");
+        await using var bench = new Bench();
+        Mounted("it's real");
+        File.CreateSymbolicLink($"{_root}/data", "it's real");
+        var inner = Mounted("data/inner")["data/".Length..];
+        var host = Host(bench, $"data={_root}/data,ro", inner, $"gone={_root}/gone,ro");
+        var assignment = bench.Assignment(
+            ["sh", "-c", $"cd {_root}/data; rm words; echo x >>words; mkdir new; cat words >inner/copy"],
+            task => task with { Volumes = named is null ? ["inner"] : [named, "inner"] });
+
+        host.Start(assignment);
+
+        Assert.Equal(0, (await bench.Reports.HasEnded(assignment.Attempt)).ExitCode);
+        Assert.Equal(2, Directory.GetFileSystemEntries($"{_root}/data").Length);
+        Assert.Equal("word\n", File.ReadAllText($"{_root}/data/inner/copy"));
+        await host.Drained();
+    }
+
+    [Fact]
+    public async Task An_agent_that_cannot_mount_refuses_a_read_only_volume_that_tasks_could_write_to()
+    {
+        await using var bench = new Bench(change: parts => parts with { MayMount = () => Task.FromResult(false) });
+        var host = Host(bench, Mounted("data", ",ro"));
+        var assignment = bench.Assignment(["rm", $"{_root}/data/words"], task => task with { Volumes = ["data"] });
+
+        host.Start(assignment);
+
+        var end = await bench.Reports.HasEnded(assignment.Attempt);
+        Assert.Matches("data is read-only, but this node cannot enforce that.*mount it read-only", end.Message);
+        Assert.True(File.Exists($"{_root}/data/words"));
+    }
+
+    [Fact]
+    [IntegrationTier]
+    public async Task The_modes_of_all_files_decide_whether_a_volume_is_read_only_without_a_mount()
+    {
+        var user = Environment.IsPrivilegedProcess ? new TeamUser("nobody", 65534, 65534, [], "/") : null;
+        Mounted("data/deep");
+        var volume = new Volume("data", $"{_root}/data", false, []);
+        Task Check() => new ReadOnlyVolumes().RequireUnwritable(volume, user, TestContext.Current.CancellationToken);
+        await Chmod("a+rX", "");
+        await Chmod("a-w", "data");
+        await Check();
+
+        await Chmod("a+w", "data/deep/words");
+
+        Assert.Matches("deep/words", (await Assert.ThrowsAsync<PreparationException>(Check)).Message);
     }
 
     [Theory]
@@ -86,6 +145,12 @@ public sealed class VolumeTests : IDisposable
 
     private static AttemptHost Host(Bench bench, params string[] volumes) =>
         (bench.Parts with { Volumes = Volume.Parse(volumes, bench.Folder, []) }).NewHost(bench.Reports);
+
+    private async Task Chmod(string mode, string name)
+    {
+        using var chmod = Process.Start("chmod", ["-R", mode, $"{_root}/{name}"]);
+        await chmod.WaitForExitAsync(TestContext.Current.CancellationToken);
+    }
 
     private string Mounted(string name, string more = "")
     {

@@ -82,6 +82,7 @@ public sealed class BucketOutputTests
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead);
         Directory.CreateDirectory($"{mounts}/scratch/counting");
         File.WriteAllText($"{Directory.CreateDirectory($"{mounts}/datasets").FullName}/words", "word\n");
+        SiloFleet.MakeReadOnly($"{mounts}/datasets");
         fleet.StartSilo(Region);
         fleet.StartAgent(
             Region, "n01", ["--volume", $"datasets={mounts}/datasets,ro", "--volume", $"scratch={mounts}/scratch"]);

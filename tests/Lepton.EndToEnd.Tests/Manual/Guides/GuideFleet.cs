@@ -92,6 +92,7 @@ public sealed class GuideFleet : IAsyncDisposable
             $"webhooks: [{{name: chat, url: 'http://127.0.0.1:{WebhookPort}/', secret: replace-this-secret}}]\n");
         var datasets = Directory.CreateDirectory($"{_fleet.Home}/datasets").FullName;
         await File.WriteAllTextAsync($"{datasets}/words", "word\n");
+        SiloFleet.MakeReadOnly(datasets);
         var scratch = Directory.CreateDirectory($"{_fleet.Home}/scratch/counting").Parent!.FullName;
         string[] volumes = ["--volume", $"datasets={datasets},ro", "--volume", $"scratch={scratch}"];
         foreach (var region in (string[])[East, West])
