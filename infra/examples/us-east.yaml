@@ -20,7 +20,7 @@ times:
 limits:
   storeQueue: 8192                 # writes that wait for the disk; beyond, callers are told "busy"
   artifactBytes: 1TiB              # of one artifact
-  logBytesPerAttempt: 8MiB
+  logBytesPerAttempt: 2GiB
   inbox: 10000                     # messages one machine of the region holds unhandled
   assignmentsPerPass: 2000
 planning:

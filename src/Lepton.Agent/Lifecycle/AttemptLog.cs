@@ -22,6 +22,7 @@ internal sealed class AttemptLog(
 
     private Task _shipping = Task.CompletedTask;
     private Task _shippingSeries = Task.CompletedTask;
+    private bool _hasArrived;
 
     public TimeSpan LookEvery => limits.LookEvery;
 
@@ -37,10 +38,19 @@ internal sealed class AttemptLog(
 
     public Task ShipOutput(CancellationToken cancel) => Ship(output, cancel);
 
-    /// <summary>Returns the length of the log once the region has all of it; null: the rest comes later.</summary>
-    public Task<long?> Complete(CancellationToken leaving) => lastWords.Arrive(output, leaving);
+    /// <summary>Sends the rest for a while. Returns the length of the whole log, even if more is to come.</summary>
+    public async Task<long?> Complete(CancellationToken leaving)
+    {
+        var arrived = await lastWords.Arrive(output, leaving);
+        _hasArrived = arrived > 0;
+        return arrived ?? output.Length;
+    }
 
-    public void Remove() => output.Remove();
+    /// <summary>A log that is still there when the attempt is forgotten has to be brought.</summary>
+    public void RemoveIfArrived()
+    {
+        if (_hasArrived) output.Remove();
+    }
 
     /// <summary>Continues where an earlier agent has stopped.</summary>
     public async Task Resume()

@@ -237,8 +237,7 @@ internal sealed class AttemptRun(
             AttemptEvents.EndNotWritten(logger, Attempt, failure);
         }
 
-        // A log that is still there when the attempt is forgotten has to be brought.
-        if (end.LogBytes > 0) log.Remove();
+        log.RemoveIfArrived();
         hooks.Release();
         IsOver = true;
         reports.Ended(Attempt, end);

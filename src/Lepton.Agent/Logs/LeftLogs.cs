@@ -113,7 +113,7 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
 
             if (await Arrives(left)) continue;
             lock (_gate) _waiting.Enqueue(left);
-            await Task.Delay(limits.AskAgain);
+            if (_isStuck) await Task.Delay(limits.AskAgain);
         }
     }
 
@@ -125,8 +125,13 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
         {
             if (!_left.ContainsKey(left.Attempt)) return true;
             await left.Shipper.Resume(CancellationToken.None);
-            await left.Shipper.Finish(CancellationToken.None);
+
+            // Readers give up on a log of which nothing arrives, so long logs take turns.
+            var isLast = left.Shipper.Waiting <= limits.TurnBytes;
+            if (isLast) await left.Shipper.Finish(CancellationToken.None);
+            else await left.Shipper.Send(limits.TurnBytes, CancellationToken.None);
             _isStuck = false;
+            if (!isLast) return false;
         }
         catch (Exception passing) when (passing is OperationCanceledException || Patience.IsPassing(passing))
         {

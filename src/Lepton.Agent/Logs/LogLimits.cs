@@ -12,7 +12,7 @@ internal sealed record LogLimits
     /// <summary>
     /// Bytes of one attempt that wait on disk for their region; beyond that the middle is left out, visibly.
     /// </summary>
-    public long WaitingBytes { get; init; } = 256L * 1024 * 1024;
+    public long WaitingBytes { get; init; } = 2L * 1024 * 1024 * 1024;
 
     /// <summary>Of a log whose middle is left out, this much of the beginning is kept.</summary>
     public long HeadBytes { get; init; } = 1024 * 1024;
@@ -28,6 +28,9 @@ internal sealed record LogLimits
     /// shortened.
     /// </summary>
     public long LeftBytes { get; init; } = 4L * 1024 * 1024 * 1024;
+
+    /// <summary>Bytes of an ended attempt's log that are sent before other such logs get their turn.</summary>
+    public long TurnBytes { get; init; } = 4L * 1024 * 1024;
 
     /// <summary>What stays of a log that is shortened so.</summary>
     public long ShortBytes { get; init; } = 128 * 1024;
@@ -45,4 +48,8 @@ internal sealed record LogLimits
 
     /// <summary>Before a region that did not take a log of an ended attempt is asked again.</summary>
     public TimeSpan AskAgain { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The limits for a disk of this size, of which one log takes a tenth or 256 MiB.</summary>
+    public LogLimits For(long diskBytes) =>
+        this with { WaitingBytes = Math.Clamp(diskBytes / 10, 256L * 1024 * 1024, WaitingBytes) };
 }

@@ -42,6 +42,9 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
     /// <summary>Bytes of the file that are still to be sent.</summary>
     public long Waiting => WaitingOf(LengthOf(FileCalls.StateOf(path)));
 
+    /// <summary>The length that the log has in the region once all has arrived.</summary>
+    public long Length => LengthOf(FileCalls.StateOf(path)) + _shift;
+
     private string StateFile => path + StateExtension;
 
     /// <summary>Goes on where an agent before this one stopped.</summary>
@@ -53,16 +56,18 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
     }
 
     /// <summary>Sends what is there, chunk by chunk. Throws when the region does not answer; the next call repeats.</summary>
-    public Task Ship(CancellationToken cancel) => HasAllOf(FileCalls.StateOf(path)) ? Task.CompletedTask : Send(cancel);
+    public Task Ship(CancellationToken cancel) =>
+        HasAllOf(FileCalls.StateOf(path)) ? Task.CompletedTask : Send(long.MaxValue, cancel);
 
-    private async Task Send(CancellationToken cancel)
+    /// <summary>Sends about so many bytes of what is there.</summary>
+    public async Task Send(long bytes, CancellationToken cancel)
     {
         using var file = Open();
         if (file is null) return;
         var buffer = ArrayPool<byte>.Shared.Rent(limits.ChunkBytes);
         try
         {
-            while (true)
+            while (bytes > 0)
             {
                 BeginAnewWhenEmptied(file);
                 LeaveOut(file, limits.WaitingBytes, limits.WaitingBytes / 2);
@@ -72,6 +77,7 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
                 var most = (int)Math.Min(limits.ChunkBytes, until - start);
                 var read = RandomAccess.Read(file, buffer.AsSpan(0, most), start);
                 if (read <= 0) return;
+                bytes -= read;
                 await budget.Take(read, cancel);
                 var there = await data.AppendLog(attempt, start + _shift, buffer.AsMemory(0, read), gap, cancel);
                 _before = there == start + _shift + read ? buffer[Math.Max(0, read - Recognised)..read] : [];
@@ -114,7 +120,7 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
             if (file is not null && keeps is { } most) LeaveOut(file, most, most);
         }
 
-        await Send(cancel);
+        await Send(long.MaxValue, cancel);
         return _position + _shift;
     }
 

@@ -19,6 +19,7 @@ internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
     private LogRead _next = new();
     private OwnNotes? _notes;
     private string _state = "Pending";
+    private bool _hasGap;
 
     public SubmitAccepted Job => job;
 
@@ -33,6 +34,14 @@ internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
     public async Task<int> ToItsEnd(CommandContext context)
     {
         var code = await (IsOne ? One(context) : Several(context));
+        if (_hasGap && code == ExitCodes.Done)
+        {
+            new ErrorPrinter(context.Terminal, verbose: false).Print(
+                $"{job.Job} has succeeded, but a part of what it printed is missing from this output.",
+                "Write large results to LEPTON_OUTPUT_DIR, and fetch them with `lepton download`.");
+            code = OwnFailure;
+        }
+
         if (!context.Print.IsQuiet) await WorkingFileWords.TellAfterRun(context, job.Job);
         return code;
     }
@@ -62,18 +71,30 @@ internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
 
     private async Task Print(CommandContext context, CancellationTokenSource begun)
     {
+        var notes = _notes ??= new(context.Print);
         await foreach (var page in context.Lepton.Follow(Task, _next, context.Time, context.Cancel))
         {
             _state = page.TaskState;
             context.TimeoutExit = _state == "Pending" ? ExitCodes.Refused : ExitCodes.TimedOut;
             if (page.Attempt == 0) continue;
             await begun.CancelAsync();
-            if (_next.Attempt is { } before && before != page.Attempt && _notes?.BeginAttempt() != true)
-                context.Print.Note($"{Task} restarts: attempt {page.Attempt}");
-            var own = (_notes ??= new(context.Print)).Take(page.Bytes.Span, page.Next < page.Length);
-            if (!own.IsEmpty) await context.Terminal.Raw(own, context.Cancel);
+            if (_next.Attempt is { } before && before != page.Attempt)
+            {
+                await Write(context, notes.End());
+                if (!notes.BeginAttempt()) context.Print.Note($"{Task} restarts: attempt {page.Attempt}");
+            }
+
+            await Write(context, notes.Take(page));
             _next = new LogRead(page.Attempt, page.Next);
         }
+
+        await Write(context, notes.End());
+        _hasGap = notes.HasGap;
+    }
+
+    private static async Task Write(CommandContext context, ReadOnlyMemory<byte> bytes)
+    {
+        if (!bytes.IsEmpty) await context.Terminal.Raw(bytes, context.Cancel);
     }
 
     public static async Task WhyItWaits(CommandContext context, string id, CancellationToken begun)
@@ -105,6 +126,7 @@ internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
     {
         using var logs = new JobLogs(context, job.Job) { NotesApart = true };
         await logs.Follow();
+        _hasGap = logs.HasGap;
         if (TaskStates.HasSucceeded(await JobWait.End(context, job.Job))) return ExitCodes.Done;
         return (await FirstFailed(context, job.Job))?.ExitCode is { } code and not 0 ? code : OwnFailure;
     }

@@ -22,8 +22,11 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
     private int _explained;
     private bool _isFullTold;
 
-    /// <summary>Lepton's own notes go to stderr.</summary>
+    /// <summary>Lepton's own notes go to stderr, and a file or pipe gets each line as it was printed.</summary>
     public bool NotesApart { get; init; }
+
+    /// <summary>Bytes of a log are missing. Only <see cref="NotesApart"/> finds that out.</summary>
+    public bool HasGap { get; private set; }
 
     /// <summary>Only the members of this role are shown; null: all tasks.</summary>
     public string? Role { get; init; }
@@ -104,18 +107,28 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
         try
         {
             var index = IndexOf(id);
-            var lines = new PrefixedLines(prefix, context.Time) { BarsMove = _out.BarsMove };
+            var lines = new PrefixedLines(prefix, context.Time)
+            {
+                BarsMove = _out.BarsMove,
+                IsVerbatim = NotesApart && !_out.BarsMove,
+            };
             var notes = NotesApart ? new OwnNotes(context.Print, prefix) : null;
             var attempt = 0;
             await foreach (var page in context.Lepton.Follow(id, await From(id), context.Time, cancel))
             {
-                if (page.Attempt != attempt) notes?.BeginAttempt();
+                if (page.Attempt != attempt && notes is not null)
+                {
+                    await _out.Write(lines.Take(notes.End().Span), index, lines.Bar, prefix);
+                    notes.BeginAttempt();
+                }
+
                 attempt = page.Attempt;
-                var bytes = notes?.Take(page.Bytes.Span, page.Next < page.Length) ?? page.Bytes;
-                await _out.Write(lines.Take(bytes.Span), index, lines.Bar, prefix);
+                await _out.Write(lines.Take((notes?.Take(page) ?? page.Bytes).Span), index, lines.Bar, prefix);
             }
 
+            if (notes is not null) await _out.Write(lines.Take(notes.End().Span), index, lines.Bar, prefix);
             await _out.Write(lines.End(), index, "");
+            if (notes is { HasGap: true }) HasGap = true;
         }
         catch (ReaderLeftException)
         {

@@ -20,6 +20,9 @@ internal sealed class PrefixedLines(string prefix, TimeProvider time)
     /// <summary>True: a bar is no line before it stands still; <see cref="Bar"/> has its newest state.</summary>
     public bool BarsMove { get; init; }
 
+    /// <summary>True: a carriage return is a byte like any other.</summary>
+    public bool IsVerbatim { get; init; }
+
     /// <summary>Newest state of a progress bar that may still move; empty: there is none.</summary>
     public string Bar { get; private set; } = "";
 
@@ -27,6 +30,11 @@ internal sealed class PrefixedLines(string prefix, TimeProvider time)
     public ReadOnlyMemory<byte> Take(ReadOnlySpan<byte> bytes)
     {
         _open.Write(bytes);
+
+        // A long line is looked at when it ends, and not with each of its pieces.
+        var mayChange = bytes.Contains((byte)'\n')
+            || (!IsVerbatim && (bytes.Contains((byte)'\r') || _open.WrittenSpan.StartsWith((byte)'\r')));
+        if (!mayChange) return default;
         var text = new ArrayBufferWriter<byte>();
         var lines = _open.WrittenSpan;
         while (lines.IndexOf((byte)'\n') is >= 0 and var end)
@@ -35,7 +43,7 @@ internal sealed class PrefixedLines(string prefix, TimeProvider time)
             lines = lines[(end + 1)..];
         }
 
-        var isBar = lines.Contains((byte)'\r');
+        var isBar = !IsVerbatim && lines.Contains((byte)'\r');
         Bar = isBar && BarsMove ? Encoding.UTF8.GetString(lines[Newest(lines)]) : "";
         if (isBar && !BarsMove) Moved(lines[Newest(lines)], text);
         // Of the states of a bar only the newest is wanted again: what one writes in a week is not kept.
@@ -55,7 +63,7 @@ internal sealed class PrefixedLines(string prefix, TimeProvider time)
 
     private void Ended(ReadOnlySpan<byte> line, ArrayBufferWriter<byte> text)
     {
-        var state = line[Newest(line)];
+        var state = IsVerbatim ? line : line[Newest(line)];
         if (_shown.Length == 0 || !state.SequenceEqual(_shown)) Write(state, text);
         _shown = [];
     }

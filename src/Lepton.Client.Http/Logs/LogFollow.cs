@@ -37,18 +37,30 @@ public static class LogFollow
         var attempt = start.Attempt;
         var offset = start.Offset;
         var pauses = 0;
+        long? copiedSince = null;
         (int Attempt, string State)? seen = null;
         while (true)
         {
             var read = start with { Attempt = attempt, Offset = offset };
             var page = await Polling.Retry(c => lepton.ReadLogAsync(id, read, c), patience, time, cancel);
-            if (page.Bytes.Length > 0 || seen != (page.Attempt, page.TaskState)) yield return page;
+
+            // A copy may lack the place that was reached, so a reader waits for the original to return.
+            var skips = page.CopyOf is not null && seen is not null && page.Offset != offset;
+            if (!skips) copiedSince = null;
+            else if (time.GetElapsedTime(copiedSince ??= time.GetTimestamp()) < patience)
+            {
+                await Task.Delay(s_backoff.Pause(pauses++), time, cancel);
+                continue;
+            }
+
+            var isNews = seen != (page.Attempt, page.TaskState) || (skips && page.Complete);
+            if (page.Bytes.Length > 0 || isNews) yield return page;
             seen = (page.Attempt, page.TaskState);
 
             if (page.Attempt > 0)
             {
                 attempt ??= page.Attempt;
-                offset = page.Next;
+                offset = skips ? Math.Max(offset, page.Next) : page.Next;
             }
 
             if (page.Bytes.Length > 0)

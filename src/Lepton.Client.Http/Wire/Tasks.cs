@@ -204,7 +204,7 @@ public sealed record TaskAttempt
     /// <summary>Its device usage. Absent if it held no device or still runs.</summary>
     public DeviceUsage? Usage { get; init; }
 
-    /// <summary>The length of its log. Absent until it has ended and its last lines have arrived.</summary>
+    /// <summary>The length of its whole log. Absent until it has ended, and if its node was lost.</summary>
     public long? LogBytes { get; init; }
 }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -18,6 +19,9 @@ internal sealed class LogTopic(
     /// </summary>
     private static readonly TimeSpan LateLines = TimeSpan.FromSeconds(5);
 
+    /// <summary>The same for a log that is known to be longer. An agent that restarts is back by then.</summary>
+    private static readonly TimeSpan s_missingBytes = TimeSpan.FromMinutes(5);
+
     public async Task<LogPage> ReadLogAsync(string id, LogRead read, CancellationToken cancel)
     {
         var (taskId, task) = await served.ToRead(id, "logs", t => $"lepton logs {t}", cancel);
@@ -36,7 +40,7 @@ internal sealed class LogTopic(
                     : $"The attempts that are kept are {task.Attempts[0].Number} to {task.Attempts[^1].Number}.");
         }
 
-        var over = record.EndedAt is { } ended && time.GetUtcNow() - ended > LateLines;
+        var age = time.GetUtcNow() - record.EndedAt;
         // The name is not looked up, because the region may have left the fleet.
         var region = new RegionId(record.Region);
         // A task that a retry took over ran as a task of the earlier job.
@@ -47,7 +51,7 @@ internal sealed class LogTopic(
                 logsOf,
                 ran,
                 region,
-                (logs, extent, c) => ReadFrom(logs, extent, task, ran, read, over, record.LogBytes, c),
+                (logs, extent, c) => ReadFrom(logs, extent, task, ran, read, age, record.LogBytes, c),
                 cancel);
             return isCopy ? page with { CopyOf = region.Value, LastHeardAt = fleet.HeardAt(region) } : page;
         }
@@ -65,7 +69,7 @@ internal sealed class LogTopic(
     }
 
     /// <param name="known">The stored part of the log, or null if there is none.</param>
-    /// <param name="over">Whether the attempt ended more than <see cref="LateLines"/> ago.</param>
+    /// <param name="age">The time since the attempt ended, or null if it runs.</param>
     /// <param name="length">The length of the whole log, if the end of the attempt has reported it.</param>
     private static async Task<LogPage> ReadFrom(
         ILogStore logs,
@@ -73,19 +77,35 @@ internal sealed class LogTopic(
         TaskDetail task,
         AttemptId attempt,
         LogRead read,
-        bool over,
+        TimeSpan? age,
         long? length,
         CancellationToken cancel)
     {
-        if (known is not { } extent) return Empty(task, attempt.Number, over || length == 0);
-        var complete = extent.Complete || extent.Length >= length || (over && !(extent.Quiet < LateLines));
-        var page = Empty(task, attempt.Number, complete) with { First = extent.First, Length = extent.Length };
-        var offset = Math.Clamp(read.Offset, extent.First, extent.Length);
-        if (offset == extent.Length) return page with { Offset = offset };
+        var extent = known ?? new LogExtent(0, 0, false);
+        var patience = length is null ? LateLines : s_missingBytes;
+        var complete = extent.Complete || extent.Length >= length || (age > patience && !(extent.Quiet < patience));
+
+        // A log that is given up ends with a note, so that nobody takes a part for the whole.
+        var note = complete && length - extent.Length is > 0 and { } missing ? NoteOn(missing) : [];
+        var page = Empty(task, attempt.Number, complete) with
+        {
+            First = extent.First,
+            Length = extent.Length + note.Length,
+        };
+        var offset = Math.Clamp(read.Offset, extent.First, page.Length);
+        if (offset >= extent.Length)
+        {
+            var rest = note.AsMemory((int)(offset - extent.Length));
+            return page with { Offset = offset, Bytes = rest[..Math.Min(rest.Length, read.Limit)] };
+        }
+
         var chunk = await logs.Read(attempt, offset, read.Limit, cancel);
-        var (first, total) = (chunk.Extent.First, chunk.Extent.Length);
+        var (first, total) = (chunk.Extent.First, Math.Max(page.Length, chunk.Extent.Length));
         return page with { Offset = chunk.Offset, Bytes = chunk.Bytes, First = first, Length = total };
     }
+
+    private static byte[] NoteOn(long missing) => Encoding.ASCII.GetBytes(FormattableString.Invariant(
+        $"\n[lepton: the last {missing} bytes {LogMarks.Gap} have not arrived from the node, or have expired]\n"));
 
     private static LogPage Empty(TaskDetail task, int attempt, bool complete) => new()
     {

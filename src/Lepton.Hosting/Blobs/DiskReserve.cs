@@ -25,6 +25,9 @@ internal static class DiskReserve
         throw neverFits ? new InvalidDataException(why) : new StoreUnavailableException(why, false);
     }
 
+    /// <summary>Whether less than twice the reserve is free.</summary>
+    public static bool IsNear(string folder) => Shortage(new DriveInfo(folder), 0, 2) is not null;
+
     private static long ReserveOf(DriveInfo disk) => Math.Min(MostBytes, disk.TotalSize / 20);
 
     private static string? Shortage(DriveInfo disk, long bytes, int reserves)

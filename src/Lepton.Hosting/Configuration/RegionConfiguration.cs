@@ -306,9 +306,9 @@ public sealed record RegionLimits
     public long ArtifactBytes { get; init; } = 1L << 40;
 
     /// <summary>
-    /// Bytes kept of one attempt's log: of a longer one the beginning and the end. Default 8 MiB; 2 MiB or more.
+    /// Bytes kept of one attempt's log: of a longer one the beginning and the end. Default 2 GiB; 2 MiB or more.
     /// </summary>
-    public long LogBytesPerAttempt { get; init; } = 8L << 20;
+    public long LogBytesPerAttempt { get; init; } = 2L << 30;
 
     /// <summary>Messages a machine holds unhandled before it answers "busy". Default 10,000; 100 to 1,000,000.</summary>
     public int Inbox { get; init; } = 10_000;

@@ -38,11 +38,13 @@ public sealed class FileLogStore : ILogStore
         }
     }
 
+    internal Func<string, bool> IsDiskLow { get; init; } = DiskReserve.IsNear;
+
     /// <exception cref="ArgumentException">The attempt's id cannot be a path, or the offset is negative.</exception>
     public Task<long> Append(AttemptId attempt, long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: false, _options), cancel);
+        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: false, OptionsAt(offset)), cancel);
     }
 
     /// <exception cref="ArgumentException">The attempt's id cannot be a path, or the offset is negative.</exception>
@@ -50,7 +52,7 @@ public sealed class FileLogStore : ILogStore
         AttemptId attempt, long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: true, _options), cancel);
+        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: true, OptionsAt(offset)), cancel);
     }
 
     public Task<LogExtent?> Extent(AttemptId attempt, CancellationToken cancel) =>
@@ -95,6 +97,10 @@ public sealed class FileLogStore : ILogStore
             Directory.Delete(parent);
         }
     }
+
+    /// <summary>Long logs must not take the space that the database needs.</summary>
+    private LogOptions OptionsAt(long offset) =>
+        offset > _options.Short.MaxBytesPerAttempt && IsDiskLow(_folder) ? _options.Short : _options;
 
     private async Task<T> Use<T>(AttemptId attempt, Func<LogFolder, T> work, CancellationToken cancel)
     {

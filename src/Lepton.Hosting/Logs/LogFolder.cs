@@ -21,6 +21,9 @@ internal sealed class LogFolder(string path)
     /// </summary>
     private const int SegmentsForHead = 4;
 
+    /// <summary>Each call lists the segments, so they grow with the log, up to this part of its limit.</summary>
+    private const int LargestPart = 32;
+
     private string CompletePath => Path.Combine(path, CompleteMark);
 
     public LogExtent? Extent(LogOptions options)
@@ -53,9 +56,9 @@ internal sealed class LogFolder(string path)
         if (length > extent.Length) segments.Add(new Segment(length, 0));
         while (!rest.IsEmpty)
         {
-            if (segments.Count == 0 || segments[^1].Length >= options.SegmentBytes) segments.Add(new Segment(length, 0));
+            if (segments.Count == 0 || RoomIn(segments[^1], options) <= 0) segments.Add(new Segment(length, 0));
             var last = segments[^1];
-            var part = rest[..(int)Math.Min(rest.Length, options.SegmentBytes - last.Length)];
+            var part = rest[..(int)Math.Min(rest.Length, RoomIn(last, options))];
             using (var file = new FileStream(PathOf(last.Start), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, 0))
             {
                 file.Position = last.Length;
@@ -103,6 +106,10 @@ internal sealed class LogFolder(string path)
         Directory.CreateDirectory(path);
         File.WriteAllBytes(CompletePath, []);
     }
+
+    private static long RoomIn(Segment segment, LogOptions options) =>
+        Math.Max(options.SegmentBytes, Math.Min(segment.Start, options.MaxBytesPerAttempt / LargestPart))
+        - segment.Length;
 
     private int Fill(Piece piece, long from, Span<byte> target)
     {

@@ -7,13 +7,21 @@ public sealed class LogOptions
     public string Root { get; set; } = "";
 
     /// <summary>
-    /// Bytes kept of one attempt's log: beyond, the middle is dropped. Default 8 MiB; at least two segments, and four
+    /// Bytes kept of one attempt's log: beyond, the middle is dropped. Default 2 GiB; at least two segments, and four
     /// to keep its beginning.
     /// </summary>
-    public long MaxBytesPerAttempt { get; set; } = 8L << 20;
+    public long MaxBytesPerAttempt { get; set; } = 2L << 30;
 
-    /// <summary>Bytes in one file. Default 1 MiB; 1 KiB to 1 GiB.</summary>
+    /// <summary>Bytes in the first file of a log; later ones grow. Default 1 MiB; 1 KiB to 1 GiB.</summary>
     public long SegmentBytes { get; set; } = 1L << 20;
+
+    /// <summary>The same with a limit of 8 MiB, or less.</summary>
+    internal LogOptions Short => new()
+    {
+        Root = Root,
+        SegmentBytes = SegmentBytes,
+        MaxBytesPerAttempt = Math.Min(MaxBytesPerAttempt, Math.Max(8L << 20, 2 * SegmentBytes)),
+    };
 
     /// <summary>Every error in these options; empty = fine.</summary>
     public IReadOnlyList<string> Errors()

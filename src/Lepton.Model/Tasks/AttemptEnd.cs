@@ -124,7 +124,7 @@ public sealed record AttemptEnd(
     /// <summary>What it used of its devices; null: it held none, or nobody measured.</summary>
     [Id(9)] public AttemptUsage? Usage { get; init; }
 
-    /// <summary>Length of its log, all of which its region has; null: more may still come.</summary>
+    /// <summary>Length of its whole log, whose end may still be on its way; null: it is not known.</summary>
     [Id(10)] public long? LogBytes { get; init; }
 
     /// <summary>It did not start: a file of the checkpoint that it was to go on from is lost or damaged.</summary>

@@ -16,6 +16,7 @@ public sealed class LeftLogsTests
     private static readonly LogLimits s_impatient = new()
     {
         LookEvery = TimeSpan.FromMilliseconds(20), LastWords = TimeSpan.FromMilliseconds(50), Silence = TimeSpan.FromDays(1), AskAgain = TimeSpan.FromMilliseconds(20),
+        TurnBytes = 300_000,
     };
 
     [Fact]
@@ -98,6 +99,7 @@ public sealed class LeftLogsTests
         var assignment = bench.Assignment(["sh", "-c", "echo begin; echo the reason; exit 3"]);
         var end = await bench.Run(assignment);
         Assert.Equal("exit code 3; its last line: the reason", end.Message);
+        Assert.Equal("begin\nthe reason\n".Length, end.LogBytes);
         bench.Host.Forget(assignment.Attempt);
         await bench.Host.Drained();
         Assert.False(Directory.Exists(bench.TaskFolder(assignment.Attempt)));

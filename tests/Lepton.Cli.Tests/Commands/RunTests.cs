@@ -39,6 +39,17 @@ public sealed class RunTests
         Assert.DoesNotContain("its last line", run.Err, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a\r\nb\r[lep", 0, "a\r\nb\r[lep")]
+    [InlineData("a\n[lepton: 9 bytes of this log are lost]\nb", 125, "ab")]
+    public async Task Succeeds_only_if_it_has_printed_every_byte(string log, int exit, string printed)
+    {
+        await using var server = await WithTask("Succeeded", log: log);
+        var run = await CliRun.Of(server, "run", "-q", "--", "python", "export.py");
+        Assert.Equal((exit, printed), (run.Exit, run.Out));
+        Assert.Equal(exit != 0, run.Err.Contains("is missing from this output", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Leaves_out_the_quote_that_the_attempt_names_and_keeps_the_advice_behind_it()
     {

@@ -12,6 +12,15 @@ public sealed class PrefixedLinesTests
     public PrefixedLinesTests() => _lines = new PrefixedLines("3| ", _time);
 
     [Fact]
+    public void Verbatim_lines_keep_their_carriage_returns()
+    {
+        var lines = new PrefixedLines("3| ", _time) { IsVerbatim = true };
+        Assert.True(lines.Take("a\rb"u8).IsEmpty);
+        Assert.Equal("3| a\rb\r\n", Encoding.UTF8.GetString(lines.Take("\r\nc\r"u8).Span));
+        Assert.Equal("3| c\r\n", Encoding.UTF8.GetString(lines.End().Span));
+    }
+
+    [Fact]
     public void Lines_come_whole_and_the_last_one_at_the_end()
     {
         Assert.Equal("3| one\n3| \n", Take("one\n\ntw"));

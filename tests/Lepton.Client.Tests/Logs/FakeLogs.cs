@@ -9,7 +9,10 @@ internal sealed class FakeLogs : ILeptonTasks
     private readonly Queue<Moment> _moments = new();
     private Moment _now = new("Running", 1, false, "");
 
-    public sealed record Moment(string State, int Attempt, bool Complete, string Text, string? Older = null, long First = 0, string? Failure = null);
+    public sealed record Moment(string State, int Attempt, bool Complete, string Text, string? Older = null, long First = 0, string? Failure = null)
+    {
+        public string? CopyOf { get; init; }
+    }
 
     public List<LogRead> Reads { get; } = [];
 
@@ -36,6 +39,7 @@ internal sealed class FakeLogs : ILeptonTasks
             Offset = offset,
             Bytes = bytes.AsMemory((int)offset, (int)Math.Min(read.Limit, bytes.Length - offset)),
             First = _now.First,
+            CopyOf = _now.CopyOf,
             Length = bytes.Length,
             Complete = attempt < _now.Attempt || _now.Complete,
         });

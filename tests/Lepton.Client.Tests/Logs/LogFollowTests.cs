@@ -25,6 +25,18 @@ public sealed class LogFollowTests
         Assert.Equal("one\ntwo\nlast\n", await All(logs));
     }
 
+    [Theory]
+    [InlineData("one\ntwo\nlast\n", 8)]
+    [InlineData("on", 0)]
+    public async Task Waits_for_the_original_when_a_copy_lacks_the_place_that_was_reached(string copy, int first)
+    {
+        var logs = new FakeLogs()
+            .Then(new("Running", 1, false, "one\n"))
+            .Then(new("Succeeded", 1, true, copy, First: first) { CopyOf = "eu-west" })
+            .Then(new("Succeeded", 1, true, "one\ntwo\nlast\n"));
+        Assert.Equal("one\ntwo\nlast\n", await All(logs));
+    }
+
     [Fact]
     public async Task Goes_on_with_the_next_attempt()
     {

@@ -60,6 +60,23 @@ public sealed class LogTests
     }
 
     [Fact]
+    public async Task Waits_long_for_bytes_that_are_known_to_be_missing_and_then_says_so()
+    {
+        var attempt = FakeFleet.AnAttempt(1, FakeFleet.West, End(FakeFleet.Noon) with { LogBytes = 10 });
+        _fleet.Put(FakeFleet.AJob(), FakeFleet.ARow(Task0, TaskPhase.Succeeded, attempt));
+        _fleet.PutLog(FakeFleet.West, new AttemptId(Task0, 1), "all", false);
+        _fleet.Time.Advance(TimeSpan.FromMinutes(4));
+        Assert.False((await Read()).Complete);
+
+        _fleet.Time.Advance(TimeSpan.FromMinutes(2));
+        var first = await Read();
+        var last = await Read(new LogRead(1, first.Next));
+
+        Assert.Equal((3, first.Length, true), (first.Next, last.Next, last.Complete));
+        Assert.Matches(@"^\n\[lepton: the last 7 bytes of this log .*\]\n$", Encoding.UTF8.GetString(last.Bytes.Span));
+    }
+
+    [Fact]
     public async Task Is_not_over_while_its_node_still_brings_it()
     {
         _fleet.Put(FakeFleet.AJob(), FakeFleet.ARow(Task0, TaskPhase.Failed, FakeFleet.AnAttempt(1, FakeFleet.West, End(FakeFleet.Noon))));

@@ -38,6 +38,20 @@ public sealed class FileLogStoreTests : LogStoreContract, IDisposable
         Assert.True(extent.Quiet > TimeSpan.FromMinutes(59));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_long_log_is_kept_whole_in_few_files_unless_the_disk_is_low(bool isLow)
+    {
+        var logs = new FileLogStore(new LogOptions { Root = _folder.Path }) { IsDiskLow = _ => isLow };
+        var piece = new byte[1 << 20];
+        for (var i = 0L; i < 32; i++) await logs.Append(Attempt, i * piece.Length, piece, Cancel);
+
+        var files = new DirectoryInfo(_folder.Path).GetFiles("*.seg", SearchOption.AllDirectories);
+
+        Assert.Equal(isLow ? (8, 8L << 20) : (6, 32L << 20), (files.Length, files.Sum(file => file.Length)));
+    }
+
     /// <summary>As the last release left it: its beginning was dropped.</summary>
     [Fact]
     public async Task A_log_whose_beginning_is_gone_begins_where_it_did()
