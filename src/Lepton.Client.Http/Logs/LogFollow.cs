@@ -44,10 +44,10 @@ public static class LogFollow
             var read = start with { Attempt = attempt, Offset = offset };
             var page = await Polling.Retry(c => lepton.ReadLogAsync(id, read, c), patience, time, cancel);
 
-            // A copy may lack the place that was reached, so a reader waits for the original to return.
+            // A copy may lack the place that was reached, so a reader waits a while for the original.
             var skips = page.CopyOf is not null && seen is not null && page.Offset != offset;
             if (!skips) copiedSince = null;
-            else if (time.GetElapsedTime(copiedSince ??= time.GetTimestamp()) < patience)
+            else if (time.GetElapsedTime(copiedSince ??= time.GetTimestamp()) < Patience)
             {
                 await Task.Delay(s_backoff.Pause(pauses++), time, cancel);
                 continue;

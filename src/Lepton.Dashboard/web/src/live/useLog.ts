@@ -16,6 +16,7 @@ export interface Log {
 
 const firstLines = 1000;
 const mostCharacters = 2_000_000;
+const pageBytes = 1024 * 1024;
 const everyMs = 1000;
 
 /** The end of a task's log, and what is written since, by byte offsets: a page of it is asked for once, and nothing while nobody looks. */
@@ -27,6 +28,7 @@ export function useLog(task: string, attempt: number | undefined): Log | undefin
     let decoder = new TextDecoder();
     let [offset, of, text, isCut] = [-1, 0, "", false];
     let timer = 0;
+    let hasSkipped = false;
 
     const look = async () => {
       if (document.hidden || isPaused()) {
@@ -35,7 +37,7 @@ export function useLog(task: string, attempt: number | undefined): Log | undefin
       }
       let isComplete = false;
       try {
-        const where = offset < 0 ? `tail=${firstLines}` : `offset=${offset}`;
+        const where = `${offset < 0 ? `tail=${firstLines}` : `offset=${offset}`}&limit=${pageBytes}`;
         const which = attempt ?? (of || undefined);
         const response = await send(`${taskUrl(task)}/logs?${where}${which ? `&attempt=${which}` : ""}`, { signal: stop.signal });
         const number = (name: string) => Number(response.headers.get(`Lepton-Log-${name}`) ?? 0);
@@ -44,6 +46,10 @@ export function useLog(task: string, attempt: number | undefined): Log | undefin
         if (offset < 0) isCut = number("Offset") > 0;
         of = number("Attempt");
         offset = Math.max(offset, number("Offset")) + body.length;
+        if (hasSkipped) [text, isCut, decoder] = ["", true, new TextDecoder()];
+        // A log can have gigabytes, of which only the end is shown.
+        hasSkipped = number("Length") - offset > mostCharacters;
+        if (hasSkipped) offset = number("Length") - pageBytes;
         text += decoder.decode(body, { stream: true });
         if (text.length > mostCharacters) {
           text = text.slice(text.indexOf("\n", text.length - mostCharacters) + 1);
