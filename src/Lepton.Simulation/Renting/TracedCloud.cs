@@ -12,6 +12,7 @@ internal sealed class TracedCloud : VirtualCloud
 
     private readonly TracedFleet _fleet;
     private readonly TracedJob _job;
+    private readonly Dictionary<NodeId, DateTimeOffset> _reclaimedAt = [];
 
     public TracedCloud(TracedFleet fleet, TracedJob job)
         : base(fleet.Queue)
@@ -44,6 +45,9 @@ internal sealed class TracedCloud : VirtualCloud
     {
         var agent = new TracedNode(_fleet, _job, node, spec);
         agent.Boot();
+
+        // An agent polls for the notice, so it also finds one that was given while its machine booted.
+        if (_reclaimedAt.TryGetValue(node, out var end)) agent.Notice(end - _fleet.Now.At);
         return (agent.Notice, agent.PowerOff);
     }
 
@@ -66,6 +70,7 @@ internal sealed class TracedCloud : VirtualCloud
     {
         foreach (var machine in Machines.Where(one => one.EndedAt is null && IsSoldOut(one.Offer)))
         {
+            _reclaimedAt[machine.Node] = _fleet.Now.At + s_notice;
             Reclaim(machine, s_notice, hasNotice: true);
         }
 
