@@ -86,6 +86,7 @@ internal static class WireMap
         Team = j.Spec.Tenant.Value,
         Labels = j.Spec.Labels,
         Quote = QuoteMap.Of(j),
+        LateSeconds = j.LateBy?.TotalSeconds,
         Groups =
         [
             .. j.Groups.Join(j.Spec.Groups, g => g.Name, spec => spec.Name, (g, spec) => new JobGroup

@@ -121,7 +121,7 @@ public sealed class SpotFleetTests
         fleet.Submit(other, fleet.Spec());
         fleet.Submit(s_job, fleet.Spec());
 
-        Assert.Equal((JobPhase.Succeeded, JobPhase.Succeeded), (fleet.Finish(other).Phase, fleet.Finish(s_job).Phase));
+        Assert.All([other, s_job], id => Assert.True(fleet.Finish(id) is { Phase: JobPhase.Succeeded, LateBy: null }));
         Assert.Equal(["east Spot", "west Spot"], Launches(fleet));
     }
 
@@ -195,6 +195,46 @@ public sealed class SpotFleetTests
         Assert.True(view.Paid!.UsdMicros > 0);
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 2)]
+    public void Work_that_has_waited_for_spot_ends_on_demand_after_its_deadline_and_is_late(int tasks, int gang)
+    {
+        var (fleet, view) = (Fleet(east: _ => false, west: _ => false), default(DeadlineView));
+        fleet.RunFor(TimeSpan.FromMinutes(1));
+        fleet.Submit(s_job, Estimated(fleet.Spec(tasks, gang), 5 * s_hour));
+        fleet.RunFor(16 * s_hour);
+        fleet.Open(TracedFleet.Owner);
+        fleet.RunFor(s_hour);
+
+        var question = new AskOverlay([new TaskId(s_job, 0)]) { OfJobs = true };
+        fleet.Ask(Address.Of(s_job.Owner), question, said => view = ((Overlays)said).Deadline);
+        var job = fleet.Finish(s_job);
+
+        Assert.Equal(2, view!.LateBy!.Value.TotalHours, 0.01);
+        Assert.Equal(JobPhase.Succeeded, job.Phase);
+        Assert.InRange(job.LateBy!.Value.TotalHours, 2, 5);
+        Assert.Equal(Enumerable.Repeat("east OnDemand", tasks), Launches(fleet));
+    }
+
+    [Fact]
+    public void Its_time_limit_still_ends_late_work()
+    {
+        var fleet = Fleet(east: _ => false, west: _ => false, hours: 4);
+        var spec = fleet.Spec();
+        var group = spec.Groups[0] with { Template = spec.Groups[0].Template with { TimeLimit = 5 * s_hour } };
+        fleet.RunFor(TimeSpan.FromMinutes(1));
+        fleet.Submit(s_job, spec with { Groups = [group] });
+
+        var job = fleet.Finish(s_job);
+
+        Assert.Equal(JobPhase.Failed, job.Phase);
+        Assert.InRange(job.LateBy!.Value.TotalHours, 1, 1.5);
+    }
+
+    private static JobSpec Estimated(JobSpec spec, TimeSpan run) =>
+        spec with { Groups = [spec.Groups[0] with { Template = spec.Groups[0].Template with { ExpectedRun = run } }] };
+
     private static TracedJob Job(Predicate<int> east, Predicate<int> west, int hours) => new(
         [new("e", s_east, 10, east, _ => 2), new("w", s_west, 10.5, west, _ => 3)],
         TimeSpan.FromMinutes(10),
@@ -222,7 +262,7 @@ public sealed class SpotFleetTests
         fleet.RunFor(TimeSpan.FromMinutes(1));
         fleet.Submit(s_job, spec);
         var job = fleet.Finish(s_job);
-        Assert.Equal((JobPhase.Succeeded, 0), (job.Phase, fleet.Cloud.Running.Count()));
+        Assert.Equal((JobPhase.Succeeded, null, 0), (job.Phase, job.LateBy, fleet.Cloud.Running.Count()));
         Assert.InRange(fleet.Cloud.Usd * 1e6, 0, job.Spec.Quote!.Ceiling);
         Assert.InRange(job.Paid!.UsdMicros / 1e6 / fleet.Cloud.Usd, 0.9, 1.1);
     }

@@ -17,6 +17,22 @@ public sealed class SpotTests
     }
 
     [Fact]
+    public void A_deadline_is_soft_for_tasks_that_may_wait_for_spot_and_for_the_steps_after_them()
+    {
+        string[] steps =
+        [
+            "name: a, spot: allow, checkpoint: {every: 1m}", "name: b, dependsOn: [a]", "name: c, dependsOn: [b]",
+            "name: plain", "name: only, spot: only",
+        ];
+        var tasks = string.Join('\n', steps.Select(step => $"- {{{step}, run: {{command: [work]}}}}"));
+
+        var groups = Texts.Accepted(Texts.Job(tasks, "deadline: 2100-01-01T00:00:00Z")).Groups;
+
+        Assert.Equal(["a", "b", "c"], groups.Where(g => g.Template.SoftDeadline is not null).Select(g => g.Name));
+        Assert.Equal(["plain", "only"], groups.Where(g => g.Template.Deadline is not null).Select(g => g.Name));
+    }
+
+    [Fact]
     public void Only_spot_without_preemption_is_refused() => Assert.Contains(
         "a task that may not be preempted never runs on a spot node",
         Assert.Single(Texts.Refused(Texts.Task("spot: only\npreemption: {preemptible: false}"))),

@@ -36,8 +36,12 @@ internal sealed class EventTeller
         {
             var why = string.IsNullOrEmpty(job.Message) ? "" : $" {Sentence(job.Message)}";
             var counts = job.Phase == JobPhase.Succeeded || job.Spec.TaskCount == 1 ? "" : $" {job.Succeeded} of its tasks succeeded, {job.Failed} failed, {job.CancelledCount} were cancelled.";
-            var level = job.Phase == JobPhase.Failed ? EventLevel.Error : EventLevel.Info;
-            yield return About(job, ended, $"Job{job.Phase}", level, $"Job {job.Spec.Name} {Word(job.Phase)}.{why}{counts}");
+            var late = job.LateBy is { } by ? $", {Readable.Time(by)} late" : "";
+            var level = job.Phase == JobPhase.Failed ? EventLevel.Error
+                : job.LateBy is null ? EventLevel.Info
+                : EventLevel.Warning;
+            var text = $"Job {job.Spec.Name} {Word(job.Phase)}{late}.{why}{counts}";
+            yield return About(job, ended, $"Job{job.Phase}", level, text);
         }
     }
 

@@ -18,7 +18,7 @@ internal static class JournalEntries
         if (before is null) yield return JournalEntry.Submit(job.Job, job.Spec, job.SubmittedAt);
         if (before?.EndedAt is null && job.EndedAt is { } at)
         {
-            yield return JournalEntry.End(job.Job, job.Spec, job.Phase, at, job.Message);
+            yield return JournalEntry.End(job.Job, job.Spec, job.Phase, at, job.Message) with { LateBy = job.LateBy };
         }
     }
 
@@ -33,6 +33,7 @@ internal static class JournalEntries
             {
                 Cause = end.Cause,
                 ExitCode = end.ExitCode,
+                LateBy = attempt.Number == task.Current?.Number ? task.LateBy : null,
                 Message = string.IsNullOrEmpty(end.Message) ? null : end.Message,
                 Residency = (before?.Run ?? task.Run)?.Template.Residency,
             };

@@ -15,6 +15,11 @@ internal static class QuoteWords
     public static void Show(Printer print, JobDetail job)
     {
         if (job.Quote is { } quote) print.Line($"quote: spent {Usd(quote.SpentUsd ?? 0)}; {Amounts(quote)}");
+        if (job.LateSeconds is { } late)
+        {
+            print.Line($"late: {Words.Span(TimeSpan.FromSeconds(late))} past its deadline");
+        }
+
         if (job.DeadlineRisk is { } risk) print.Line($"deadline: {risk}");
     }
 

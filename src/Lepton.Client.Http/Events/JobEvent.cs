@@ -73,6 +73,9 @@ public sealed record JobEvent
 
     /// <summary>The only regions that show its message. Absent: all do.</summary>
     public ImmutableArray<string>? Residency { get; init; }
+
+    /// <summary>How long after its deadline the job or the task has ended. Absent: it was not late.</summary>
+    public double? LateSeconds { get; init; }
 }
 
 /// <summary>Which events to watch.</summary>

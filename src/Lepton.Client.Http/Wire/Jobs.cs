@@ -135,6 +135,10 @@ public sealed record JobDetail : JobSummary
     [JsonPropertyOrder(2)]
     public string? DeadlineRisk { get; init; }
 
+    /// <summary>How late its latest task was, or is so far. Absent: none has run on past its deadline.</summary>
+    [JsonPropertyOrder(2)]
+    public double? LateSeconds { get; init; }
+
     [JsonPropertyOrder(1)]
     public required string Kind { get; init; }
 

@@ -12,7 +12,7 @@ internal sealed class DeadlineCheck(StartCheck starts)
         // A retry starts from the earlier job's spec.
         if (job.Spec.Quote is not null) job.Spec = job.Spec with { Quote = null };
         var spec = job.Spec;
-        if (spec.Schedule is not null || spec.Groups.All(group => group.Template.Deadline is null)) return;
+        if (spec.Schedule is not null || spec.Groups.All(group => group.Template.Due is null)) return;
         if (await job.AcceptedBefore() is { } first)
         {
             job.Spec = spec with { Quote = first.Quote };
@@ -30,7 +30,13 @@ internal sealed class DeadlineCheck(StartCheck starts)
         }
 
         job.Spec = spec with { Quote = outlooks.Quote };
-        if (outlooks.DeadlineRisk is { } risk) job.Note($"deadline: {risk}. Work is stopped at its deadline.");
+        if (outlooks.DeadlineRisk is { } risk)
+        {
+            job.Note(spec.Groups.Any(group => group.Template.Deadline is not null)
+                ? $"deadline: {risk}. Work is stopped at its deadline."
+                : $"deadline: {risk}. Late work continues. To end it, set timeLimit.");
+        }
+
         if (outlooks.Quote is { } quote && spec.Budget is { } budget && budget.UsdMicros < quote.Expected)
         {
             job.Note(

@@ -91,7 +91,10 @@ internal sealed class JobEventTopic(
         if (lastGap is null || lostBefore is null || page.Entries.Any(IsEnd)) return page;
         job = await finder.Describe(job.Job, cancel);
         if (job.EndedAt is not { } at || at >= lostBefore) return page;
-        var end = JournalEntry.End(job.Job, job.Spec, job.Phase, at, job.Message) with { Number = page.Last };
+        var end = JournalEntry.End(job.Job, job.Spec, job.Phase, at, job.Message) with
+        {
+            Number = page.Last, LateBy = job.LateBy,
+        };
 
         // A watch that stops between the two must get both again.
         return page with { Entries = [.. page.Entries.Remove(lastGap), lastGap with { Number = 1 }, end] };
@@ -166,6 +169,7 @@ internal sealed class JobEventTopic(
         Cause = entry.Cause?.ToString(),
         ExitCode = entry.ExitCode,
         Message = entry.Message,
+        LateSeconds = entry.LateBy?.TotalSeconds,
         Residency = entry.Residency.Names(),
     };
 }

@@ -33,6 +33,7 @@ internal sealed class JobTopic(
             {
                 Quote = QuoteMap.Of(known, now?.Deadline?.Paid),
                 DeadlineRisk = now?.Deadline?.Risk,
+                LateSeconds = new[] { known.LateBy, now?.Deadline?.LateBy }.Max()?.TotalSeconds,
                 HeldBy = holder == job.Owner ? null : holder.Value,
             };
         }

@@ -45,6 +45,7 @@ internal static class Ability
     public const string Script = "script";
     public const string Secrets = "secrets";
     public const string SharedCheckpoints = "checkpoint:shared";
+    public const string SoftDeadline = "deadline:soft";
     public const string Speed = "speed";
     public const string SplitKey = "split:key";
     public const string Spot = "spot";

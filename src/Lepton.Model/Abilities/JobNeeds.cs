@@ -17,6 +17,7 @@ internal static class JobNeeds
         (Ability.ServiceFleetMax, job => job.Service?.FleetMax is not null),
         (Ability.ServicePaths, job => job.Service?.Callers?.Paths is not null),
         (Ability.ServiceRules, job => job.Service is { NeedsAbility: true }),
+        (Ability.SoftDeadline, job => job.Groups.Any(group => group.Template.SoftDeadline is not null)),
         (Ability.Speed, job => job.Groups.Any(group => group.Template.Speed is not null)),
         (Ability.Update, job => job.Hold is not null),
     ];

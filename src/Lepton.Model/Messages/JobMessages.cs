@@ -66,6 +66,9 @@ public sealed record TaskEnded(
     [Id(9)] internal bool HasFailedSetup { get; init; }
 
     [Id(10)] internal PeakUsage? Peak { get; init; }
+
+    /// <summary>See <see cref="TaskRow.LateBy"/>.</summary>
+    [Id(2080)] internal TimeSpan? LateBy { get; init; }
 }
 
 /// <summary>
@@ -145,4 +148,7 @@ public sealed record JobDescription(
 
     /// <summary>See <see cref="JobRow.Paid"/>.</summary>
     [Id(1900)] internal RentPaid? Paid { get; init; }
+
+    /// <summary>See <see cref="JobRow.LateBy"/>. Before the job's end, it counts the tasks that have ended.</summary>
+    [Id(2080)] internal TimeSpan? LateBy { get; init; }
 }

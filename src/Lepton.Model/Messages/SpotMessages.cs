@@ -52,4 +52,8 @@ internal sealed record NoteRent([property: Id(0)] RentPaid Paid) : Message;
 /// <param name="Paid">Null: it has no quote.</param>
 /// <param name="Risk">Why it may end too late; null: it is on time.</param>
 [GenerateSerializer, Immutable, Alias("DeadlineView")]
-internal sealed record DeadlineView([property: Id(0)] RentPaid? Paid, [property: Id(1)] string? Risk);
+internal sealed record DeadlineView([property: Id(0)] RentPaid? Paid, [property: Id(1)] string? Risk)
+{
+    /// <summary>How long ago the earliest soft deadline of its unfinished tasks has passed; null: none has.</summary>
+    [Id(2)] public TimeSpan? LateBy { get; init; }
+}

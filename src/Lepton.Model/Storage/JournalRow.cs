@@ -45,6 +45,9 @@ internal sealed record JournalEntry([property: Id(0)] JournalKind Kind, [propert
     /// <summary>The only regions that show its message; null: all do.</summary>
     [Id(12)] public Residency? Residency { get; init; }
 
+    /// <summary>How late the job or the task is that ends with this entry.</summary>
+    [Id(13)] public TimeSpan? LateBy { get; init; }
+
     public static JournalEntry Gap(DateTimeOffset at, string why) => new(JournalKind.Gap, at) { Message = why };
 
     public static JournalEntry Submit(JobId job, JobSpec spec, DateTimeOffset at) =>

@@ -101,6 +101,9 @@ public sealed record JobRow : Row
     /// <summary>Null: it has no quote, or its region has not told yet.</summary>
     [Id(1900)] internal RentPaid? Paid { get; init; }
 
+    /// <summary>The most that one of its tasks was late. It is set at the job's end.</summary>
+    [Id(2080)] internal TimeSpan? LateBy { get; init; }
+
     public override string Key => KeyOf(Job);
 
     public override RowIndex Index => new(Phase.ToString(), EndedAt is null, Spec.Tenant.Value, Spec.Queue, EndedAt ?? SubmittedAt, Spec.Name);

@@ -201,6 +201,9 @@ public sealed record TaskRow : Row
     /// <summary>The run time that the checkpoints of its ended attempts keep, if it has a deadline.</summary>
     [Id(221)] internal TimeSpan KeptRun { get; init; }
 
+    /// <summary>How long after its soft deadline it has ended; null: it has not, or was cancelled.</summary>
+    [Id(2080)] internal TimeSpan? LateBy { get; init; }
+
     /// <summary>The time of the attempts that were dropped from <see cref="Attempts"/>, without waiting.</summary>
     [Id(480)] internal TimeSpent? DroppedTime { get; init; }
 

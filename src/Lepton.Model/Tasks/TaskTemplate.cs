@@ -176,6 +176,12 @@ public sealed record TaskTemplate
     /// <summary>What is not over by then ends as timed out, started or not.</summary>
     [Id(15)] public DateTimeOffset? Deadline { get; init; }
 
+    /// <summary>The deadline of a task that Lepton may delay for cheaper machines. It only makes it late.</summary>
+    [Id(2080)] internal DateTimeOffset? SoftDeadline { get; init; }
+
+    /// <summary>When it should have ended, whichever kind its deadline is.</summary>
+    internal DateTimeOffset? Due => SoftDeadline ?? Deadline;
+
     /// <summary>Run time that its submitter expects: used until enough runs like it have been seen.</summary>
     [Id(16)] public TimeSpan? ExpectedRun { get; init; }
 

@@ -64,7 +64,7 @@ internal sealed class TracedFleet : QuietFleet
             Grace = TracedJob.Grace,
             CheckpointEvery = TracedJob.CheckpointEvery,
             ExpectedRun = _job.Work,
-            Deadline = Now.At + (_job.Tick * _job.DeadlineTicks),
+            SoftDeadline = Now.At + (_job.Tick * _job.DeadlineTicks),
         };
         return new JobSpec { Kind = "job", Name = "train", Groups = [new("train", 0, tasks, template, [], [], [])] };
     }

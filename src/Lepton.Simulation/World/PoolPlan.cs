@@ -48,7 +48,13 @@ internal sealed class PoolPlan(ulong seed, ImmutableArray<RegionId> regions)
     public JobSpec Add(JobSpec spec) => WithRented(spec with { Groups = [.. spec.Groups.Select(WithSpot)] });
 
     private TaskGroup WithSpot(TaskGroup group) => group.Template.Preemptible && _jobs.Chance(0.5)
-        ? group with { Template = group.Template with { Spot = SpotChoice.Allow } }
+        ? group with
+        {
+            Template = group.Template with
+            {
+                Spot = SpotChoice.Allow, Deadline = null, SoftDeadline = group.Template.Deadline,
+            },
+        }
         : group;
 
     private JobSpec WithRented(JobSpec spec)

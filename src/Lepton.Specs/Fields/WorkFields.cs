@@ -47,7 +47,8 @@ internal static class WorkFields
             Places.Batch)
         .Field("deadline", Rules.Timestamp,
             d => d.Deadline, (d, v) => (T)(d with { Deadline = v }),
-            "A task that has not ended by then times out, even if it never started.", Places.Batch)
+            "A task that has not ended by then times out, even if it never started. With `spot: allow`, in the task "
+            + "or a step that it depends on, it runs on and is reported as late.", Places.Batch)
         .Field("startAfter", Rules.Timestamp, d => d.StartAfter, (d, v) => (T)(d with { StartAfter = v }),
             "The task does not start before this time.", Places.Batch)
         .Field("retry", PolicyFields.Retry,

@@ -166,7 +166,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
             first += count;
         }
 
-        return groups.ToImmutable();
+        return SpotOf.WithSoftDeadlines(groups);
     }
 
     private static CopyRule? CopyRuleOf(PlannedTask task)

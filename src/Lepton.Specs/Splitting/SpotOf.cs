@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 
 namespace Lepton.Specs;
@@ -12,6 +13,22 @@ internal static class SpotOf
         SpotUse.Only => SpotChoice.Only,
         _ => SpotChoice.Never,
     };
+
+    /// <summary>A deadline does not end tasks that may wait for spot, nor the steps that wait for those.</summary>
+    /// <param name="groups">Each stands behind those that it depends on.</param>
+    public static ImmutableArray<TaskGroup> WithSoftDeadlines(IEnumerable<TaskGroup> groups)
+    {
+        var delayed = new HashSet<string>(StringComparer.Ordinal);
+        return [.. groups.Select(Softened)];
+
+        TaskGroup Softened(TaskGroup group)
+        {
+            var task = group.Template;
+            if (task.Spot != SpotChoice.Allow && !group.DependsOn.Any(delayed.Contains)) return group;
+            delayed.Add(group.Name);
+            return group with { Template = task with { Deadline = null, SoftDeadline = task.Deadline } };
+        }
+    }
 
     public static void Check(PlannedTask task, SplitScope scope)
     {

@@ -68,9 +68,9 @@ internal sealed class SpotReplay(SpotCase job, SpotRule rule, TimeSpan idleFor, 
     private void MayLeaveOnDemand(ReplayedPool pool, int now)
     {
         if (Saved == 0) return;
-        var (left, at) = (Left(Saved), SpotCase.At(now));
-        if (rule.Pauses(at, Left(_ran)) || (pool.Spot?.JoinsAt <= now && rule.GoesBack(at, left))) Stop(_ran);
-        else if (rule.WantsSpot(at, left)) Rent(pool, SpotChoice.Only, now, left);
+        var (work, at) = (WorkOf(Left(Saved)), SpotCase.At(now));
+        if (rule.Pauses(at, Left(_ran)) || (pool.Spot?.JoinsAt <= now && rule.GoesBack(at, work))) Stop(_ran);
+        else if (rule.WantsSpot(at, work)) Rent(pool, SpotChoice.Only, now, Left(Saved));
     }
 
     /// <summary>The run time that is left as the region counts it, with this much of the attempt kept.</summary>

@@ -17,15 +17,16 @@ internal class SpotRule(SpotDeadline policy)
         return next is { IsSpot: true } ? offers.IndexOf(next) : null;
     }
 
-    public virtual SpotChoice ChoiceAt(DateTimeOffset now, SpotWork work) =>
-        (policy with { Doubt = work.Doubt }).ChoiceAt(now, work.Left);
+    public virtual SpotChoice ChoiceAt(DateTimeOffset now, SpotWork work) => With(work).ChoiceAt(now, work.Left);
 
-    public virtual bool GoesBack(DateTimeOffset now, TimeSpan left) => policy.GoesBack(now, left);
+    public virtual bool GoesBack(DateTimeOffset now, SpotWork work) => With(work).GoesBack(now, work.Left);
 
-    public virtual bool WantsSpot(DateTimeOffset now, TimeSpan left) => policy.WantsSpot(now, left);
+    public virtual bool WantsSpot(DateTimeOffset now, SpotWork work) => With(work).WantsSpot(now, work.Left);
 
     /// <summary>Whether a task on demand stops though no spot machine is there.</summary>
     public virtual bool Pauses(DateTimeOffset now, TimeSpan left) => false;
+
+    private SpotDeadline With(SpotWork work) => policy with { Doubt = work.Doubt };
 }
 
 /// <summary>Waits for spot until the slack is used up, and then stays on demand.</summary>
@@ -37,9 +38,9 @@ internal class Greedy(SpotDeadline policy) : SpotRule(policy)
     public override int? ZoneFor(ReplayedPool pool, SpotWork work, DateTimeOffset now, bool isMove) =>
         pool.LikeliestZone(now);
 
-    public override bool GoesBack(DateTimeOffset now, TimeSpan left) => false;
+    public override bool GoesBack(DateTimeOffset now, SpotWork work) => false;
 
-    public override bool WantsSpot(DateTimeOffset now, TimeSpan left) => false;
+    public override bool WantsSpot(DateTimeOffset now, SpotWork work) => false;
 }
 
 /// <summary>

@@ -8,9 +8,9 @@ namespace Lepton.Scheduling.Queueing.Spot;
 /// <b>Input</b> the time and the run time that is left, counted from the newest checkpoint. <b>Output</b> wait for
 /// spot, take either market, or take no spot. Waiting uses slack, and so does every preemption. The task waits only
 /// while its slack exceeds a reserve that shrinks with the work that is left. The reserve then pays for the restarts
-/// that later spells of spot need. <b>Cost</b> O(1). <b>Limits</b> The deadline holds if the estimate does, and if a
-/// machine on demand comes within <paramref name="Restart"/>. <b>Source</b> The problem is that of Wu et al., "Can't
-/// Be Late", NSDI 2024.
+/// that later spells of spot need. <b>Cost</b> O(1). <b>Limits</b> The deadline holds if the estimate with its doubt
+/// does, and if a machine on demand comes within <paramref name="Restart"/>. <b>Source</b> The problem is that of
+/// Wu et al., "Can't Be Late", NSDI 2024.
 /// </remarks>
 /// <param name="FinishBy">When the task must have ended.</param>
 /// <param name="Restart">The longest time from the end of an attempt until the next one computes.</param>
@@ -23,7 +23,7 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
     /// <summary>The slack that is not spent on waiting, as a part of the work that is left.</summary>
     public double Reserve { get; init; } = 0.15;
 
-    /// <summary>The least reserve, in case the estimate is too low. Work on spot may use it, but no wait.</summary>
+    /// <summary>The work that may be left beyond the estimate. Neither a wait nor a preemption uses its time.</summary>
     public TimeSpan Doubt { get; init; }
 
     /// <summary>A move back to spot pays only while more work is left than this many restarts take.</summary>
@@ -46,12 +46,12 @@ internal sealed record SpotDeadline(DateTimeOffset FinishBy, TimeSpan Restart, T
         grace + (joinWithin > s_start ? joinWithin : s_start) + KeptRun.Loading;
 
     /// <summary>The last time at which the task could start on spot, lose its node, and still end on demand.</summary>
-    // last = finishBy - left - at risk - 2 restarts
-    public DateTimeOffset LastSpotStart(TimeSpan left) => FinishBy - left - AtRisk(left) - (2 * Restart);
+    // last = finishBy - left - doubt - at risk - 2 restarts
+    public DateTimeOffset LastSpotStart(TimeSpan left) =>
+        FinishBy - left - Doubt - AtRisk(left + Doubt) - (2 * Restart);
 
     /// <summary>Until when the task waits for spot.</summary>
-    public DateTimeOffset WaitsUntil(TimeSpan left) =>
-        LastSpotStart(left) - (Reserve * left > Doubt ? Reserve * left : Doubt);
+    public DateTimeOffset WaitsUntil(TimeSpan left) => LastSpotStart(left) - (Reserve * left);
 
     /// <summary>The nodes that a task takes which waits now.</summary>
     public SpotChoice ChoiceAt(DateTimeOffset now, TimeSpan left) =>

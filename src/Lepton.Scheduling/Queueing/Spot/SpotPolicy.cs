@@ -40,7 +40,7 @@ internal sealed class SpotPolicy
         var spot = offers.Where(offer => offer.IsSpot).ToList();
 
         // Of the machines on demand, the cheapest comes first that the checkpoint reaches in time.
-        var time = deadline.FinishBy - now - work.Left - deadline.Restart;
+        var time = deadline.FinishBy - now - work.Left - work.Doubt - deadline.Restart;
         _onDemand =
         [
             .. _costs.OnDemand

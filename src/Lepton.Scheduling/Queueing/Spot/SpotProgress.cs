@@ -24,7 +24,7 @@ internal sealed class SpotProgress(JobSpec spec)
     /// <summary>Null: the job has no quote, and no task that allows spot and has a deadline to meet.</summary>
     public static SpotProgress? Of(JobSpec spec) => spec.Quote is not null
         || (spec.Groups.Any(static group => group.Template.Spot == SpotChoice.Allow)
-            && spec.Groups.Any(static group => group.Template.Deadline is not null))
+            && spec.Groups.Any(static group => group.Template.Due is not null))
             ? new SpotProgress(spec)
             : null;
 

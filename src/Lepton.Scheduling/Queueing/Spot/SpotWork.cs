@@ -7,11 +7,11 @@ namespace Lepton.Scheduling.Queueing.Spot;
 /// <param name="Doubt">The time that is kept back in case the estimate is too low.</param>
 internal sealed record SpotWork(TimeSpan Left, TimeSpan Doubt = default)
 {
-    /// <summary>The part by which an estimate that no report confirms may be too low.</summary>
-    private const double Error = 0.1;
+    /// <summary>What an estimate lacks that is 5 % short of the truth, as a part of that estimate.</summary>
+    public const double Error = 0.05 / 0.95;
 
-    /// <summary>At most this part of the first slack is kept back, because that time is paid on demand.</summary>
-    private const double MostOfSlack = 0.1;
+    /// <summary>With less slack than this part of the estimate, no machine makes up for such an error.</summary>
+    private const double LeastSlack = 0.05;
 
     /// <summary>Null: it has no checkpoint.</summary>
     public RegionId? CheckpointIn { get; init; }
@@ -29,16 +29,18 @@ internal sealed record SpotWork(TimeSpan Left, TimeSpan Doubt = default)
     /// <param name="reported">The time that is left by the program's own steps.</param>
     /// <param name="window">The time from its submit to its deadline.</param>
     /// <remarks>
-    /// A report only raises the estimate, because its total may be that of one epoch. The policy's reserve covers
-    /// the error of the work that is left, so the doubt grows with the work that is done.
+    /// A report only raises the estimate, because its total may be that of one epoch. The error of an estimate that
+    /// no report confirms shows only at the end, so the doubt stays whole. Work that never had the time for it keeps
+    /// back half of its slack.
     /// </remarks>
     public static SpotWork? Of(TimeSpan? estimate, TimeSpan kept, TimeSpan? reported, TimeSpan? window)
     {
         if (estimate - kept is not { } stated) return null;
         var left = reported > stated ? reported.Value : stated;
         if (left <= TimeSpan.Zero) return null;
-        var error = Math.Clamp(MostOfSlack * ((window / estimate) - 1) ?? Error, 0, Error);
-        return new(left, reported >= stated / 2 || kept <= TimeSpan.Zero ? TimeSpan.Zero : error * kept);
+        if (reported >= stated / 2) return new(left);
+        var error = (window / estimate) - 1 is < LeastSlack and var slack ? Math.Max(0, slack / 2) : Error;
+        return new(left, error * estimate!.Value);
     }
 }
 

@@ -378,6 +378,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             Failed = _progress.Failed,
             CancelledCount = _progress.Cancelled,
             SupersededCount = _progress.Superseded,
+            LateBy = _progress.LateBy,
         };
         effects.Save();
         if (!_row.Awaited.IsDefaultOrEmpty) JobWaiting.End(effects);
@@ -450,6 +451,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         Webhooks = _row.Webhooks,
         TakesUpdates = true,
         Paid = _row.Paid,
+        LateBy = _row.LateBy ?? _progress.LateBy,
     };
 
     private Refused Unknown() => new(

@@ -145,8 +145,12 @@ internal sealed partial class JobProgress
     public ImmutableArray<TaskGroup> End(TaskEnded ended)
     {
         GroupAt(ended.Task.Index).Outcomes.Take(ended);
+        if (LateBy is null || ended.LateBy > LateBy) LateBy = ended.LateBy;
         return End(ended.Task.Index, ended.Phase, ended.Message, ended.Artifacts, ended.Differs, ended.Members);
     }
+
+    /// <summary>The most that a task which has ended was late; null: none was.</summary>
+    internal TimeSpan? LateBy { get; private set; }
 
     public TaskMark MarkOf(int index) => _marks[index];
 

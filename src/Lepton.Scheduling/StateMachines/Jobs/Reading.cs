@@ -22,6 +22,7 @@ internal static class Reading
             Members = row.Current?.Members ?? 0,
             Metrics = row.Metrics,
             Rungs = row.Rungs,
+            LateBy = row.LateBy,
             StoppedEarly = row.WasStoppedEarly(),
             HasFailedSetup = row.HasFailedSetup
                 || row is { Phase: TaskPhase.Failed, Current.End.Cause: AttemptEndCause.SetupFailed },

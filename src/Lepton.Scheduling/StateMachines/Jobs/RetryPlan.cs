@@ -122,6 +122,7 @@ public sealed class RetryPlan
         Run = null,
         RegionEpoch = default,
         Order = 0,
+        LateBy = null,
         TakenFrom = row.TakenFrom ?? row.Task,
     };
 

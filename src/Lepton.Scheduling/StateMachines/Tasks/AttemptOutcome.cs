@@ -159,6 +159,13 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
     }
 
     /// <summary>Messages that quote a program end as it ends.</summary>
+    /// <summary>Adds to the last message of a task that it has missed its deadline.</summary>
+    public static string Late(string? said, TimeSpan by)
+    {
+        var late = $"It ended {Readable.Time(by)} after its deadline.";
+        return string.IsNullOrEmpty(said) ? late : Then(said, late);
+    }
+
     private static string Then(string said, string next) => said[^1] is '.' or '!' or '?' ? $"{said} {next}" : $"{said}. {next}";
 
     /// <summary>What happened, with numbers, also where the node said nothing.</summary>

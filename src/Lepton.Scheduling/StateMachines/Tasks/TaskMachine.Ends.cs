@@ -166,20 +166,24 @@ public sealed partial class TaskMachine
         var ended = AttemptOutcome.Renewed(WithEnd(current, kept, node), verdict);
         var outcome = AttemptOutcome.Of(ended, kept, settings, now.At, verdict);
         var over = outcome.Phase.IsTerminal();
+        var lateBy = over && outcome.Phase != TaskPhase.Cancelled && row.Run?.Template.SoftDeadline < end.EndedAt
+            ? end.EndedAt - row.Run.Template.SoftDeadline
+            : null;
         _row = ended with
         {
             Phase = outcome.Phase,
             Retries = outcome.Retries,
             Requeues = row.Requeues + (end.IsRequeue ? 1 : 0),
             NotBefore = outcome.NotBefore,
-            Message = outcome.Message,
+            Message = lateBy is { } late ? AttemptOutcome.Late(outcome.Message, late) : outcome.Message,
+            LateBy = lateBy,
             EndedAt = over ? now.At : null,
             Run = over ? null : row.Run,
             Rungs = RungScores.Merged(row.Rungs, end.Rungs),
             StoppedEarly = end.Cause == AttemptEndCause.Completed ? null : row.StoppedEarly,
             RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
             SpentUsdMicros = row.SpentUsdMicros + CostOf(ended.Current!),
-            KeptRun = row.Run?.Template.Deadline is null || KeptRun.IsIgnored(row, end)
+            KeptRun = row.Run?.Template.Due is null || KeptRun.IsIgnored(row, end)
                 ? default
                 : KeptRun.After(row.KeptRun, current, end),
             Done = over ? row.Done : KeptRun.After(row, end, _heard, _on),

@@ -69,7 +69,7 @@ internal sealed class RegionReport(List<TracedRun> runs)
         fleet.Submit(id, spec);
         var row = fleet.Finish(id);
         if (fleet.Cloud.Running.Any()) throw new InvalidOperationException("A machine was left behind.");
-        var (quote, isLate) = (row.Spec.Quote!, row.Phase != JobPhase.Succeeded);
+        var (quote, isLate) = (row.Spec.Quote!, row is not { Phase: JobPhase.Succeeded, LateBy: null });
         return new(fleet.Cloud.Usd, isLate, quote.Expected / 1e6, quote.Likely / 1e6, quote.Ceiling / 1e6);
     }
 

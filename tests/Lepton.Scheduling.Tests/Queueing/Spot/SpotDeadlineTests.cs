@@ -35,14 +35,20 @@ public sealed class SpotDeadlineTests
     }
 
     /// <summary>Spot comes and goes at will, each start takes its longest, and each loss is the largest.</summary>
-    [Fact]
-    public void No_course_of_spot_makes_a_task_late_that_could_end_on_demand() =>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0.95)]
+    public void No_course_of_spot_makes_a_task_late_that_could_end_on_demand(double estimated) =>
         Gen.Select(Gen.Int[1, 900], Gen.Int[15, 900], Gen.Int[0, 40], Gen.Int[0, 200].Array[0, 30]).Sample(
             (work, slack, every, spells) =>
             {
                 var checkpoints = Minutes(every == 0 ? null : every);
-                var policy = new SpotDeadline(Start.AddMinutes(work + slack), Restart, checkpoints);
-                var (now, left) = (Start, TimeSpan.FromMinutes(work));
+                var (now, left) = (Start, TimeSpan.FromMinutes(work * estimated));
+                var beyond = TimeSpan.FromMinutes(work) - left;
+                var policy = new SpotDeadline(Start.AddMinutes(work + slack), Restart, checkpoints)
+                {
+                    Doubt = estimated < 1 ? SpotWork.Of(left, default, null, Minutes(work + slack))!.Doubt : default,
+                };
                 foreach (var spell in spells.Select(minutes => TimeSpan.FromMinutes(minutes)))
                 {
                     if (policy.ChoiceAt(now, left) == SpotChoice.Await)
@@ -50,12 +56,13 @@ public sealed class SpotDeadlineTests
                         now = new[] { now + spell, policy.WaitsUntil(left) }.Min();
                     }
 
-                    if (policy.ChoiceAt(now, left) == SpotChoice.Never || spell >= left) break;
+                    if (policy.ChoiceAt(now, left) == SpotChoice.Never || spell >= left + beyond) break;
                     now += Restart + spell;
                     if (spell - (2 * checkpoints) is { Ticks: > 0 } kept) left -= kept;
+                    if (left <= TimeSpan.Zero) break;
                 }
 
-                Assert.True(now + Restart + left <= policy.FinishBy);
+                Assert.True(now + Restart + left + beyond <= policy.FinishBy);
             },
             iter: 5_000);
 

@@ -62,12 +62,14 @@ public sealed class SpotPolicyTests
     }
 
     [Theory]
-    [InlineData(20, null, 5, 30)]
-    [InlineData(11, null, 5, 3)]
+    [InlineData(20, null, 5, 31.6)]
+    [InlineData(10.51, null, 5, 31.6)]
+    [InlineData(10.4, null, 5, 12)]
+    [InlineData(9, null, 5, 0)]
     [InlineData(20, 5.0, 5, 0)]
     [InlineData(20, 7.0, 7, 0)]
     public void Time_is_kept_back_until_reports_confirm_or_raise_the_estimate(
-        int window, double? reported, double leftHours, double doubtMinutes)
+        double window, double? reported, double leftHours, double doubtMinutes)
     {
         var work = SpotWork.Of(10 * s_hour, 5 * s_hour, reported * s_hour, window * s_hour)!;
 
@@ -77,8 +79,8 @@ public sealed class SpotPolicyTests
     [Theory]
     [InlineData(0, false, null)]
     [InlineData(54, false, false)]
-    [InlineData(54, true, true)]
-    public void The_time_that_is_kept_back_ends_a_wait_but_bars_no_spot(int doubtMinutes, bool isOpen, bool? isSpot)
+    [InlineData(54, true, false)]
+    public void The_time_that_is_kept_back_ends_a_wait_and_bars_spot(int doubtMinutes, bool isOpen, bool? isSpot)
     {
         var work = new SpotWork(s_hour, TimeSpan.FromMinutes(doubtMinutes));
 

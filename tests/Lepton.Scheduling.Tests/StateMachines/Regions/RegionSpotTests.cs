@@ -3,11 +3,11 @@ using Lepton.Model;
 namespace Lepton.Scheduling.Tests.StateMachines.Regions;
 
 /// <summary>A region keeps the markets apart, and gives a task with a deadline the one that it can afford.</summary>
-/// <remarks>Ten hours of work in twenty may start on spot until 09:31:40, and wait for it until 08:01:40.</remarks>
+/// <remarks>Ten hours of work in twenty may start on spot until 09:31:40, and wait for it until 07:30:05.</remarks>
 public sealed class RegionSpotTests
 {
     private static readonly DateTimeOffset Start = MachineHarness.Start;
-    private static readonly TimeSpan WaitsFor = new(8, 1, 40);
+    private static readonly TimeSpan WaitsFor = new(7, 30, 6);
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly NodeId OnDemand = Some.N1;
     private static readonly NodeId Spot = Some.N2;
@@ -19,7 +19,7 @@ public sealed class RegionSpotTests
     private static readonly TaskTemplate Trains = Some.Template(4000) with
     {
         Spot = SpotChoice.Allow,
-        Deadline = Start.AddHours(20),
+        SoftDeadline = Start.AddHours(20),
         ExpectedRun = TimeSpan.FromHours(10),
         CheckpointEvery = TimeSpan.FromMinutes(10),
     };
@@ -89,7 +89,7 @@ public sealed class RegionSpotTests
     {
         WithBusySpot();
         Submit(Trains);
-        Assert.Matches("it waits for spot until .*08:01:40.*, and then also takes a machine on demand$", Why.Evidence);
+        Assert.Matches("it waits for spot until .*07:30:05.*, and then also takes a machine on demand$", Why.Evidence);
 
         Assert.Empty(_region.Pass(WaitsFor - Second).Dispatches());
         _region.Pass(Second);
@@ -168,21 +168,21 @@ public sealed class RegionSpotTests
         Tell(Spot, SpotNode, Full);
         Tell(OnDemand, Rented);
 
-        // It keeps back a tenth of the eight hours, because no report confirms the estimate.
-        Assert.Matches("it waits for spot until .*16:43:40", Why.Evidence);
+        // Two hours are left. It keeps back 32 minutes, because no report confirms the estimate.
+        Assert.Matches("it waits for spot until .*16:42:05", Why.Evidence);
     }
 
     [Fact]
     public void It_leaves_time_for_the_later_rounds_of_its_array_and_for_the_steps_after_it()
     {
         WithBusySpot();
-        var first = Trains with { Deadline = null, ExpectedRun = TimeSpan.FromHours(5) };
+        var first = Trains with { SoftDeadline = null, ExpectedRun = TimeSpan.FromHours(5) };
         var next = Trains with { Spot = SpotChoice.Never, ExpectedRun = TimeSpan.FromHours(3) };
 
         Submit(Job(new("main", 0, 2, first, [], [], []), new("next", 2, 1, next, [], [], ["main"])));
 
-        // The second round and the next step take 8 h and two restarts of 4 min 10 s.
-        Assert.Matches("it waits for spot until .*05:38:20", Why.Evidence);
+        // The second round and the next step take 8 h and two restarts of 4 min 10 s. 41 min are kept back.
+        Assert.Matches("it waits for spot until .*04:57:16", Why.Evidence);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ import { Notice } from "../parts/Notice";
 import { Progress } from "../parts/Progress";
 import { JobState } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
-import { clock, count, demand, many, since } from "../parts/words";
+import { clock, count, demand, duration, many, since } from "../parts/words";
 import { CurvesAndLog } from "../training/CurvesAndLog";
 import { Incidents } from "../training/Incidents";
 import { Interruptions } from "../training/Interruptions";
@@ -98,6 +98,9 @@ export function JobPage({ id }: { id: string }) {
         {job.name}
       </Title>
       {job.message && <div className="notice bad"><Prose text={job.message} /></div>}
+      {job.lateSeconds !== undefined && (
+        <div className="notice wait">Late: {duration(job.lateSeconds * 1000)} past its deadline.</div>
+      )}
       <HoldNotice job={job} />
       <Interruptions progress={progress} task={task} now={now} />
       <Vitals goodput={goodput} transfer={progress?.checkpointTransfer} now={now}>

@@ -21,12 +21,17 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
         return said.Quote is null ? said : said with { Tasks = [.. said.Tasks.Select(outlook.WithChoice)] };
     }
 
-    public static DeadlineView? OfJob(ISearchesView state, JobId id, Moment now) =>
-        state.Queue.Find(id) is { IsWithdrawn: false } job && HasDeadline(job.Spec)
-            ? new(job.Spot?.Meter?.Read(now.At), new DeadlineOutlook(state, job, now).Risk())
-            : null;
+    public static DeadlineView? OfJob(ISearchesView state, JobId id, Moment now)
+    {
+        if (state.Queue.Find(id) is not { IsWithdrawn: false } job || !HasDeadline(job.Spec)) return null;
+        var first = job.Groups.Where(group => !group.HasEnded()).Min(group => group.Group.Template.SoftDeadline);
+        return new(job.Spot?.Meter?.Read(now.At), new DeadlineOutlook(state, job, now).Risk())
+        {
+            LateBy = first < now.At ? now.At - first : null,
+        };
+    }
 
-    private static bool HasDeadline(JobSpec spec) => spec.Groups.Any(group => group.Template.Deadline is not null);
+    private static bool HasDeadline(JobSpec spec) => spec.Groups.Any(group => group.Template.Due is not null);
 
     /// <summary>A region names its own cheapest machine, which the deadline may never take.</summary>
     private TaskOutlook WithChoice(TaskOutlook tasks)
@@ -42,7 +47,7 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
     private JobQuote? Quote()
     {
         var (least, onDemand, ceilings, ends) = (0.0, 0.0, new List<double>(), Ends(withStarts: true));
-        var (latest, last) = (ends.Values.Max(), job.Spec.Groups.Max(group => group.Template.Deadline)!.Value);
+        var (latest, last) = (ends.Values.Max(), job.Spec.Groups.Max(group => group.Template.Due)!.Value);
         foreach (var group in job.Groups)
         {
             var (offers, unit) = (_plans.SupplyOf(group).Offers, new SpotUnit(group, group.Group.First));
@@ -54,10 +59,10 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
             {
                 var share = _plans.Share(group, usd: 1, kept: default);
                 lanes = 1e6 / share.Usd;
-                var takesSpot = deadline.ChoiceAt(BeginOf(group, ends), work.Left) != SpotChoice.Never;
+                var choice = (deadline with { Doubt = work.Doubt }).ChoiceAt(BeginOf(group, ends), work.Left);
                 usual = new SpotCosts(
                     deadline,
-                    offers.FindAll(offer => takesSpot || !offer.IsSpot),
+                    offers.FindAll(offer => choice != SpotChoice.Never || !offer.IsSpot),
                     static (_, _) => default,
                     work with { Funds = share }).Quote();
             }
@@ -78,7 +83,8 @@ internal sealed class DeadlineOutlook(ISearchesView state, QueuedJob job, Moment
         {
             foreach (var (group, end) in Ends(withStarts))
             {
-                if (group.Group.Template.Deadline is not { } deadline || end <= deadline || group.HasEnded()) continue;
+                if (group.Group.Template.Due is not { } deadline || end <= deadline || group.HasEnded()) continue;
+                if (end <= now.At) continue;
                 var what = job.Groups.Count == 1 ? "the work" : $"step {group.Name}";
                 var late = $"{Wording.Time(end)}, {Wording.Seconds(end - deadline)} after the deadline";
                 return withStarts

@@ -27,7 +27,10 @@ internal static class SpotWords
         }
 
         if (said.Phase != TaskPhase.Pending || !spot.Stances.TryGetValue(group.First, out var stance)) return reply;
-        var market = group.Template.Spot == SpotChoice.Never ? null : Market(stance);
+        var market = group.Template.Spot == SpotChoice.Never ? null
+            : stance.Choice == SpotChoice.Never && group.Template.Due <= said.EvaluatedAt
+                ? "it is late, so it takes no spot node"
+            : Market(stance);
         var rents = stance.Rents is [{ IsOpen: true } rent] ? $"it has asked for {Name(rent)}" : null;
         var explained = With(said, [market, rents, .. Offers(stance)]);
 

@@ -26,7 +26,7 @@ internal static class WaitBounds
 
     /// <summary>Whether such work can be preempted for shorter work at no risk to its result.</summary>
     public static bool YieldsToShorter(this TaskTemplate template) =>
-        template is { Preemptible: true, MaxMoves: not 0, CheckpointEvery: not null, Deadline: null }
+        template is { Preemptible: true, MaxMoves: not 0, CheckpointEvery: not null, Due: null }
         && !template.IsInteractive() && !template.Retry.On.OrEmpty().Contains(AttemptEndCause.Preempted);
 
     /// <summary>When the job goes first; null if it waits for nothing, or its queue has no bound.</summary>

@@ -172,7 +172,7 @@ internal sealed class SpotPlans(ISearchesView state, Moment now)
     private DateTimeOffset? EndOf(FreshGroup group)
     {
         if (_ends.TryGetValue(group, out var known)) return known;
-        DateTimeOffset? end = group.Group.Template.Deadline ?? DateTimeOffset.MaxValue;
+        DateTimeOffset? end = group.Group.Template.Due ?? DateTimeOffset.MaxValue;
         foreach (var next in group.Owner.Groups)
         {
             if (!next.Group.DependsOn.OrEmpty().Contains(group.Name)) continue;
@@ -187,6 +187,7 @@ internal sealed class SpotPlans(ISearchesView state, Moment now)
     }
 
     /// <summary>How long the group's open tasks take on demand, in rounds of as many as one region runs.</summary>
+    /// <remarks>Their estimate may be too low as well.</remarks>
     /// <param name="without">Rounds that are not counted.</param>
     private TimeSpan? SpanOf(FreshGroup group, int without)
     {
@@ -196,7 +197,7 @@ internal sealed class SpotPlans(ISearchesView state, Moment now)
         var rounds = Math.Max(0, ((OpenOf(group) + width - 1) / width) - without);
 
         // A span of centuries would leave the calendar.
-        var seconds = (EstimateOf(group) + RestartOf(group))?.TotalSeconds * rounds;
+        var seconds = ((EstimateOf(group) * (1 + SpotWork.Error)) + RestartOf(group))?.TotalSeconds * rounds;
         return seconds is { } known ? TimeSpan.FromSeconds(Math.Min(known, int.MaxValue)) : null;
     }
 }
