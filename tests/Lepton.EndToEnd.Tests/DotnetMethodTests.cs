@@ -37,6 +37,35 @@ public sealed class DotnetMethodTests(SharedFleet shared) : MethodContract
     }
 
     [Fact]
+    public async Task A_method_that_leaves_a_foreground_thread_ends_its_task()
+    {
+        using var limit = new CancellationTokenSource(Fleet.Patience);
+
+        var run = await (await Client()).RunAsync<Work, int>(work => work.LeaveThread(), Options);
+
+        Assert.Equal(1, await run.ResultAsync(limit.Token));
+    }
+
+    [Fact]
+    public async Task Work_that_allows_spot_runs_after_its_deadline_and_is_reported_as_late()
+    {
+        var (lepton, year) = (await Client(), TimeSpan.FromDays(365).TotalSeconds);
+        var options = Options with
+        {
+            Spot = "allow", Deadline = DateTimeOffset.UtcNow.AddYears(-2),
+            Checkpoint = new() { Every = TimeSpan.FromMinutes(1) },
+        };
+
+        var run = await lepton.RunAsync<Work, int>(work => work.Add(1, 2), options);
+
+        Assert.Equal(3, await run.ResultAsync());
+        Assert.True((await run.Job.GetAsync()).LateSeconds > year);
+        Assert.EndsWith("after its deadline.", (await run.Job.TaskAt(0).GetAsync()).Message, StringComparison.Ordinal);
+        var events = lepton.WatchJobsAsync(new() { Job = run.Job.Id });
+        Assert.True((await events.FirstAsync(one => one.Kind == JobEventKind.Succeeded)).LateSeconds > year);
+    }
+
+    [Fact]
     public async Task A_method_runs_in_the_trace_of_its_caller()
     {
         var lepton = await Client();

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Lepton.Client;
 using Lepton.TestWorker;
 
@@ -69,6 +70,19 @@ public abstract class MethodContract
         var thrown = await Assert.ThrowsAsync<RemoteException>(() => run.ResultAsync());
 
         Assert.Contains("The result is a Dog", thrown.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_method_has_the_culture_of_its_caller()
+    {
+        var (lepton, culture) = (await Client(), new CultureInfo(""));
+        (culture.NumberFormat.NumberDecimalSeparator, culture.NumberFormat.NumberGroupSeparator) = (",", ".");
+        culture.NumberFormat.CurrencySymbol = "${index}";
+        CultureInfo.CurrentCulture = culture;
+
+        var run = await lepton.RunAsync<Work, double>(work => work.Parse("1,5"), Options);
+
+        Assert.Equal(1.5, await run.ResultAsync());
     }
 
     [Fact]

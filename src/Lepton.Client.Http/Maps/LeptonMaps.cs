@@ -32,10 +32,13 @@ public static class LeptonMaps
             {
                 cancel.ThrowIfCancellationRequested();
                 if (!isChecked) JsonSerializer.Serialize(lines.Begin(), item, function.Item);
-                else lines.Begin().WriteRawValue(WholeValue.Write(item, function.Item, $"Item {index++}", true), true);
+                else lines.Begin().WriteRawValue(Whole(item, $"Item {index++}"), true);
                 lines.End();
             }
         }
+
+        byte[] Whole(TItem item, string name) =>
+            new WholeValue(allowsJsonElement: true).Write(item, function.Item, name);
     }
 
     /// <summary>Starts a map over the numbers from 0 that are less than the count.</summary>
@@ -81,8 +84,8 @@ public static class LeptonMaps
         var spec = options.Spec ?? new(function.Name);
         if (spec.Tasks is not null) throw new ArgumentException("The Spec of a map takes no Tasks.", nameof(options));
         var run = spec.Run ?? new();
-        var isOwnProgram = OwnProgram.IsMeant(run);
-        if (isOwnProgram) run = OwnProgram.Start(run, function.Name, lepton is not IRunsInProcess);
+        var (isOwnProgram, isSent) = (OwnProgram.IsMeant(run), lepton is not IRunsInProcess);
+        if (isOwnProgram) run = CallerLocale.AddTo(OwnProgram.Start(run, function.Name, isSent));
         run = run with { Env = new(run.Env ?? []) { [MapWorker.FunctionVariable] = function.Name } };
 
         var uploads = await JobUploads.For(lepton, spec, spec.Placement, cancel);

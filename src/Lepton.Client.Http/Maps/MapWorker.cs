@@ -42,6 +42,7 @@ internal sealed class MapWorker<TItem, TResult>(
     public override async Task Serve(IServiceProvider services, Func<FileAccess, Stream> open, LeptonContext task)
     {
         task.Enter();
+        CallerLocale.Enter(task);
         var stop = task.CancellationToken;
 
         // Open pipes tell the agent that the worker is ready, so the handler loads its model first.
@@ -114,15 +115,11 @@ internal sealed class MapWorker<TItem, TResult>(
 
     private void Write(Utf8JsonWriter answer, TResult result)
     {
-        try
-        {
-            answer.WriteRawValue(WholeValue.Write(result, function.Result, "The result", true), true);
-        }
-        catch (NotSupportedException unreadable) when (unreadable.InnerException is not null)
-        {
-            // A reader in another language needs no such type, and one in .NET gets an exception.
-            JsonSerializer.Serialize(answer, result, function.Result);
-        }
+        var (json, refusal) = new WholeValue(allowsJsonElement: true).TryWrite(result, function.Result, "The result");
+
+        // JSON that .NET cannot read passes: another language needs no such type, and .NET gets an exception.
+        if (refusal is { InnerException: null }) throw refusal;
+        answer.WriteRawValue(json, true);
     }
 
     private TItem Item(JsonElement item) => item.Deserialize(function.Item)!;

@@ -23,10 +23,14 @@ internal sealed partial class MethodCall
     /// <summary>The output that holds the result or the exception.</summary>
     public const string ResultFile = "result.json";
 
+    private readonly WholeValue _values = new();
+
     /// <param name="result">The type that the caller expects; null: none.</param>
     /// <param name="sweep">The values of the lambda's second parameter; null: it has none.</param>
     /// <exception cref="ArgumentException">The lambda is no call that a worker can make.</exception>
-    /// <exception cref="NotSupportedException">An argument or the result would not arrive whole.</exception>
+    /// <exception cref="NotSupportedException">
+    /// An argument or the result would not arrive whole, or the method cannot be awaited.
+    /// </exception>
     public MethodCall(LambdaExpression lambda, Type? result, IReadOnlyList<object?>? sweep = null)
     {
         var service = lambda.Parameters[0];
@@ -37,6 +41,7 @@ internal sealed partial class MethodCall
                 $"'{lambda}' must be one call of a method of {service.Type.Name}, as in t => t.Fit(settings).");
         }
 
+        MethodEnd.Require(method);
         if (result is not null) RequireResult(method, result);
         var arguments = call.Arguments.Zip(method.GetParameters(), (given, to) => Argument(given, to, lambda, sweep));
         Json = new JsonObject
@@ -67,11 +72,15 @@ internal sealed partial class MethodCall
 
     private static void RequireResult(MethodInfo method, Type result)
     {
-        var awaited = method.ReturnType.Name is "Task`1" or "ValueTask`1";
-        var returned = awaited ? method.ReturnType.GenericTypeArguments[0] : method.ReturnType;
+        var returned = MethodEnd.ResultOf(method);
         if (returned != result)
         {
             throw new ArgumentException($"{method.Name} gives a {returned.Name}. Name that type as the result.");
+        }
+
+        if (MethodEnd.IsTask(result))
+        {
+            throw new NotSupportedException($"The result of {method.Name} is a task. Await it in the method.");
         }
 
         var isOpen = ValueJson.Of(result) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
@@ -97,7 +106,7 @@ internal sealed partial class MethodCall
         }
 
         var (evaluate, json) = (Evaluator(given, lambda), ValueJson.Of(type));
-        JsonNode? Written(object? swept) => JsonNode.Parse(WholeValue.Write(evaluate(swept), json, name));
+        JsonNode? Written(object? swept) => JsonNode.Parse(_values.Write(evaluate(swept), json, name));
         return sweep is not null && new Finder(lambda.Parameters[1]).IsIn(given)
             ? new() { ["values"] = new JsonArray([.. sweep.Select(Written)]) }
             : new() { ["value"] = Written(null) };

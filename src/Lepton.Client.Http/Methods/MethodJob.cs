@@ -40,7 +40,7 @@ internal sealed class MethodJob(ILepton lepton, MethodCall last, MethodOptions o
         var (tasks, sent) = (new JsonArray(), new Dictionary<(bool, string?), string>());
         foreach (var (name, call, own) in _steps)
         {
-            var run = own.Run ?? new();
+            var run = CallerLocale.AddTo(own.Run ?? new(), spec.Run);
             var isOwnProgram = OwnProgram.IsMeant(run) && OwnProgram.IsMeant(spec.Run);
             var file = call.Json.Length > LongestVariable ? $"lepton-call-{name}.json" : null;
             var files = own.Files ?? spec.Files;

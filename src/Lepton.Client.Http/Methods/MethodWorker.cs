@@ -29,6 +29,7 @@ internal static class MethodWorker
         Activity? span = null;
         try
         {
+            CallerLocale.Enter(task);
             var call = CallOf(task);
             var (service, method) = (TypeOf(call["service"]), MethodOf(call));
             span = WorkerTrace.Start($"{service.Name}.{method.Name}", task);
@@ -39,9 +40,11 @@ internal static class MethodWorker
             var target = registered ?? ActivatorUtilities.CreateInstance(scope.ServiceProvider, service);
             try
             {
+                MethodEnd.Require(method, target);
                 var returned = method.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
-                var result = await Awaited(returned, method.ReturnType);
+                var result = await MethodEnd.Result(returned);
                 if (call["result"] is { } type) Keep(result, TypeOf(type), outcome);
+                else await MethodEnd.Drain(result, method);
             }
             finally
             {
@@ -101,27 +104,12 @@ internal static class MethodWorker
         return value.Deserialize(ValueJson.Of(to.ParameterType));
     }
 
-    private static async Task<object?> Awaited(object? returned, Type type)
-    {
-        if (type.Name is "ValueTask" or "ValueTask`1") returned = type.GetMethod("AsTask")!.Invoke(returned, null);
-        if (returned is not Task running) return returned;
-        await running;
-        return type.IsGenericType ? running.GetType().GetProperty("Result")!.GetValue(running) : null;
-    }
-
     /// <summary>A result that would not arrive whole fails the task. What JSON can hold of it is kept.</summary>
     private static void Keep(object? result, Type type, JsonObject outcome)
     {
-        var json = ValueJson.Of(type);
-        try
-        {
-            outcome["result"] = JsonNode.Parse(WholeValue.Write(result, json, "The result"));
-        }
-        catch (NotSupportedException refused) when (refused.InnerException is null)
-        {
-            outcome["partialResult"] = JsonSerializer.SerializeToNode(result, json);
-            throw;
-        }
+        var (json, refusal) = new WholeValue().TryWrite(result, ValueJson.Of(type), "The result");
+        outcome[refusal is null ? "result" : "partialResult"] = JsonNode.Parse(json);
+        if (refusal is not null) throw refusal;
     }
 
     private static Task Write(JsonObject outcome, LeptonContext task) => File.WriteAllBytesAsync(

@@ -30,7 +30,7 @@ internal static class SweepParameters
         JsonNode? json;
         try
         {
-            json = JsonSerializer.SerializeToNode(value, type);
+            json = JsonNode.Parse(new Sequences { AreSkipped = true }.Write(value, type));
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException or InvalidOperationException)
         {

@@ -13,7 +13,7 @@ namespace Lepton.Client;
 /// <summary>Compares a value with its copy, field by field, and describes the first difference.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]
-internal sealed class ValueComparison(JsonSerializerOptions options)
+internal sealed class ValueComparison(JsonSerializerOptions options, Sequences sequences)
 {
     private const string Trimmed = "Members that are trimmed are not compared.";
 
@@ -27,7 +27,7 @@ internal sealed class ValueComparison(JsonSerializerOptions options)
 
     private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
 
-    public bool AllowsJsonElement { get; set; }
+    public bool AllowsJsonElement { get; init; }
 
     public static bool IsOfFramework(Type type) =>
         type.IsArray || $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
@@ -88,7 +88,7 @@ internal sealed class ValueComparison(JsonSerializerOptions options)
             return ((Array)sent).Length == ((Array)arrived).Length ? null : Lost("with another length");
         }
 
-        List<object?> mine = [.. sent], theirs = [.. arrived];
+        var (mine, theirs) = (sequences.ElementsOf(sent), sequences.ElementsOf(arrived));
         if (mine.Count != theirs.Count) return Lost($"with {theirs.Count} of its {mine.Count} elements");
         var isUnordered = sent is IDictionary || sent.GetType().Name.Contains("Set", StringComparison.Ordinal);
         for (var at = 0; at < mine.Count; at++)

@@ -3,33 +3,42 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Lepton.Client;
 
-/// <summary>Writes a value as JSON only if reading that JSON gives an equal value.</summary>
-internal static class WholeValue
+/// <summary>Writes values as JSON, and checks that reading that JSON gives an equal value.</summary>
+/// <remarks>One instance enumerates each sequence once, also if several of its values hold it.</remarks>
+/// <param name="allowsJsonElement">A member of type <see cref="object"/> may arrive as JSON.</param>
+internal sealed class WholeValue(bool allowsJsonElement = false)
 {
+    private readonly Sequences _sequences = new();
+
     /// <param name="name">What messages call the value.</param>
-    /// <param name="allowsJsonElement">A member of type <see cref="object"/> may arrive as JSON.</param>
     /// <exception cref="NotSupportedException">It would not arrive whole. The message names the member.</exception>
-    public static byte[] Write(object? value, JsonTypeInfo type, string name, bool allowsJsonElement = false)
+    public byte[] Write(object? value, JsonTypeInfo type, string name)
     {
-        string? difference;
-        byte[] json;
+        var (json, refusal) = TryWrite(value, type, name);
+        return refusal is null ? json : throw refusal;
+    }
+
+    /// <summary>Gives the JSON, and why it is not whole. A refusal has a cause if the JSON cannot be read.</summary>
+    /// <exception cref="NotSupportedException">It cannot even be written.</exception>
+    public (byte[] Json, NotSupportedException? Refusal) TryWrite(object? value, JsonTypeInfo type, string name)
+    {
+        byte[]? json = null;
         try
         {
-            json = JsonSerializer.SerializeToUtf8Bytes(value, type);
-            var (copy, comparison) = (JsonSerializer.Deserialize(json, type), new ValueComparison(type.Options));
-            comparison.AllowsJsonElement = allowsJsonElement;
-            if (comparison.Difference(value, copy) is null) return json;
+            json = _sequences.Write(value, type);
+            var copy = JsonSerializer.Deserialize(json, type);
+            var comparison = new ValueComparison(type.Options, _sequences) { AllowsJsonElement = allowsJsonElement };
+            if (comparison.Difference(value, copy) is null) return (json, null);
 
             // Writing has run the getters of the value, which may have filled caches.
-            JsonSerializer.SerializeToUtf8Bytes(copy, type);
-            difference = comparison.Difference(value, copy);
+            _sequences.Write(copy, type);
+            return (json, comparison.Difference(value, copy) is { } difference ? new($"{name}{difference}") : null);
         }
-        catch (Exception failure) when (
-            failure is JsonException or NotSupportedException or InvalidOperationException or ArgumentException)
+        catch (Exception failure) when (!_sequences.IsEnumerating
+            && failure is JsonException or NotSupportedException or InvalidOperationException or ArgumentException)
         {
-            throw new NotSupportedException($"{name} cannot travel as JSON: {failure.Message}", failure);
+            var refusal = new NotSupportedException($"{name} cannot travel as JSON: {failure.Message}", failure);
+            return (json ?? throw refusal, refusal);
         }
-
-        return difference is null ? json : throw new NotSupportedException($"{name}{difference}");
     }
 }

@@ -9,7 +9,7 @@ public static class LeptonWorker
 {
     /// <summary>
     /// If Lepton has started this program as a worker, runs the method or answers the map's items, and returns true.
-    /// The program should then exit. Otherwise it returns false at once.
+    /// The program should then exit, and is ended after 30 seconds. Otherwise it returns false at once.
     /// </summary>
     /// <param name="services">The app's services. Each call gets a scope of them.</param>
     public static async Task<bool> RunLeptonWorkerAsync(
@@ -24,6 +24,7 @@ public static class LeptonWorker
         var isMap = task.Variable(MapWorker.RequestsVariable) is not null;
         if (!isMap && task.Variable(MethodCall.Variable) is null) return false;
 
+        var main = WorkerExit.MainThread;
         await using var link = cancel.Register(stop.Cancel);
         using var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
         {
@@ -48,6 +49,7 @@ public static class LeptonWorker
             ExitWithFailure();
         }
 
+        WorkerExit.Begin(main);
         return true;
     }
 

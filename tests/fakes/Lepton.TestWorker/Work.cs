@@ -28,6 +28,14 @@ public sealed class Work
 
     public string? Trace() => Activity.Current?.TraceId.ToString();
 
+    public double Parse(string text) => double.Parse(text, CultureInfo.CurrentCulture);
+
+    public int LeaveThread()
+    {
+        new Thread(() => Thread.Sleep(Timeout.Infinite)).Start();
+        return 1;
+    }
+
     public Task Forever(CancellationToken stop) => Task.Delay(Timeout.Infinite, stop);
 
     /// <summary>The loss is lowest at a rate of 0.3. A negative rate throws, and one above 1 diverges.</summary>
