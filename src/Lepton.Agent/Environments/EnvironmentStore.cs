@@ -80,8 +80,18 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         var folders = FoldersOf(assignment.Run);
         lock (_gate)
         {
+            // A task that was started before its team had a user keeps the folders that it has.
+            _users.Remove(assignment.Attempt);
+            if (IsForeign(folders.Cache, user) && _users.Values.Any(other => other.Cache == folders.Cache))
+            {
+                folders = folders with { Cache = FormattableString.Invariant($"{folders.Cache}.{user!.Id}") };
+            }
+
             _users[assignment.Attempt] = folders with { Environment = null };
-            if (_madeCaches.Add(folders.Cache) || !Directory.Exists(folders.Cache)) Make(folders.Cache, user);
+            if (_madeCaches.Add((folders.Cache, user?.Id)) || !Directory.Exists(folders.Cache))
+            {
+                Make(folders.Cache, user);
+            }
         }
 
         var held = folders.Environment is { } first ? Take(assignment.Attempt, first, user, hasMounts) : null;
@@ -187,6 +197,12 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
                 {
                     home = Newest().FirstOrDefault(folder => KeyOf(folder) == KeyOf(first), first);
                     isUsed = _users.Values.Any(other => other.Environment == home);
+                    if (isUsed && IsForeign(home, user))
+                    {
+                        Replace(home);
+                        continue;
+                    }
+
                     _users[attempt] = _users[attempt] with { Environment = home, MayWrite = true };
                     Make(home, user);
                     isKnown = hasMounts && _intact.Contains(home);
@@ -253,14 +269,13 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
             ? text
             : "_" + Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text));
 
+    /// <summary>A folder of the time before teams had users belongs to root, and the team cannot work in it.</summary>
+    private static bool IsForeign(string folder, TeamUser? user) =>
+        user is not null && FileCalls.StateOf(folder) is { } state && state.Owner != user.Id;
+
     private static void Make(string folder, TeamUser? user)
     {
-        // A folder of the time before teams had users belongs to root, and the team could not work in it.
-        if (user is not null && FileCalls.StateOf(folder) is { } state && state.Owner != user.Id)
-        {
-            new ConfinedFolder(folder).Delete();
-        }
-
+        if (IsForeign(folder, user)) new ConfinedFolder(folder).Delete();
         Directory.CreateDirectory(folder);
         if (user is not null) FileRights.Give(Encoding.UTF8.GetBytes(folder), user.Id, user.Group);
         Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow);

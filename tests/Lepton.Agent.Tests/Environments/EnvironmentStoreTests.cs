@@ -31,6 +31,22 @@ public sealed class EnvironmentStoreTests : IDisposable
         Assert.Equal<string>(["a", "b", "d"], new EnvironmentStore(_state, TimeProvider.System).Keys());
     }
 
+    [Fact, IntegrationTier]
+    public void A_task_keeps_its_folders_when_its_team_gets_a_user()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can give a folder to another user.");
+        var store = NewStore();
+        var before = store.Enter(Of("a"), null);
+        string[] files = [$"{before.Cache}/weights", $"{before.Environment!.Home}/ready"];
+        foreach (var file in files) File.WriteAllText(file, "");
+
+        var after = store.Enter(Of("a"), new("team", 61_000, 61_000, [], _state));
+
+        Assert.All(files, file => Assert.True(File.Exists(file), file));
+        Assert.Empty(Directory.GetFiles(after.Cache));
+        Assert.False(after.Environment!.WasReady);
+    }
+
     [Fact]
     public void A_full_disk_takes_the_caches_of_idle_teams_too()
     {
