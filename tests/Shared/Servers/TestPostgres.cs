@@ -2,6 +2,8 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Lepton.Tests.Shared;
 
@@ -115,6 +117,26 @@ internal sealed class TestPostgres : IAsyncDisposable
     public Task Promote() => Sql("SELECT pg_promote()");
 
     public Task Sql(string statement) => Run(Tool("psql"), "-X", "--dbname", Uri, "-c", statement);
+
+    /// <summary>Starts it again with a self-signed certificate for its address, and returns that file.</summary>
+    public async Task<string> UseCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=postgres", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        var (now, data) = (DateTimeOffset.UtcNow, Path.Combine(_folder, "data"));
+        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        await File.WriteAllTextAsync($"{data}/server.crt", certificate.ExportCertificatePem());
+        await File.WriteAllTextAsync($"{data}/server.key", key.ExportPkcs8PrivateKeyPem());
+        await File.AppendAllTextAsync($"{data}/postgresql.conf", "ssl = on\n");
+        await Run("chmod", "600", $"{data}/server.key");
+        if (IsRoot) await Run("chown", "-R", User, _folder);
+        await Stop();
+        await Begin();
+        return $"{data}/server.crt";
+    }
 
     /// <summary>As after a loss of power.</summary>
     public async Task Stop()

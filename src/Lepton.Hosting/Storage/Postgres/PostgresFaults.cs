@@ -7,8 +7,12 @@ namespace Lepton.Hosting;
 /// <summary>Turns what PostgreSQL and the way to it say into what happened, where, and what to do.</summary>
 internal static class PostgresFaults
 {
-    private const string TlsAdvice = "Give it a certificate for its host name, and add `Root Certificate=FILE` to "
-        + "store.postgres if the authority is private. On a network that you trust, add `SSL Mode=Prefer` instead";
+    private const string TlsAdvice = "Its certificate must be for its host name. For a private authority, add "
+        + "`Root Certificate=FILE` to store.postgres";
+
+    /// <summary>Npgsql gives this no code of its own, and reports it like a missing password or primary.</summary>
+    private const string NoTlsAdvice = "If it has no certificate, give it one. On a network that you trust, you can "
+        + "add `SSL Mode=Prefer` to store.postgres instead";
 
     /// <summary>
     /// The server has refused a statement: nothing of the group was written. A division by zero is the fence: why it is
@@ -24,10 +28,9 @@ internal static class PostgresFaults
         ? IsGoingDown(state) || state is PostgresErrorCodes.TooManyConnections || state.StartsWith("08", StringComparison.Ordinal)
         : error is NpgsqlException or IOException or TimeoutException or System.Net.Sockets.SocketException;
 
-    /// <summary>The server's certificate was refused, or it has none. Npgsql tells the latter only in words.</summary>
-    public static bool IsUntrusted(Exception error) => error is AuthenticationException
-        || (error is NpgsqlException && error.Message.Contains("No SSL enabled", StringComparison.Ordinal))
-        || (error.InnerException is { } inner && IsUntrusted(inner));
+    /// <summary>The server's certificate was refused.</summary>
+    public static bool IsUntrusted(Exception error) =>
+        error is AuthenticationException || (error.InnerException is { } inner && IsUntrusted(inner));
 
     /// <summary>The server is a standby. During a failover it, or another one, soon takes writes.</summary>
     public static bool IsReadOnly(Exception error) =>
@@ -46,6 +49,7 @@ internal static class PostgresFaults
             ? Explain(said)
             : AzureIdentity.NoToken(error) is { } noToken ? (noToken, AzureIdentity.Advice)
             : IsUntrusted(error) ? ($"has not proved who it is ({Root(error)})", TlsAdvice)
+            : error is NpgsqlException { InnerException: null } ? ($"cannot be used ({Root(error)})", NoTlsAdvice)
             : ($"cannot be reached ({Root(error)})", "It may be down or unreachable; the region recovers by itself");
         return new StoreUnavailableException($"The {name} {what}. {advice}.", unknown, error);
     }

@@ -209,18 +209,25 @@ public sealed class PostgresFaultTests
     }
 
     [Fact]
-    public async Task A_server_that_does_not_prove_its_name_is_refused_at_once_with_the_remedy()
+    public async Task The_default_for_another_machine_takes_only_a_server_that_proves_its_name()
     {
         Assert.SkipWhen(TestPostgres.Missing is not null, TestPostgres.Missing ?? "");
-        var mode = PostgresText.Complete("Host=db.example.org", _region).SslMode;
-        var text = $"{(await TestPostgres.Shared()).ConnectionString};SSL Mode={mode}";
-        var options = new PostgresStoreOptions { ConnectionString = text, Region = _region };
+        await using var server = await TestPostgres.Start(ReservedPorts.Next());
+        var text = $"{server.ConnectionString};SSL Mode={PostgresText.Complete("Host=db.example.org", "").SslMode}";
+        var waits = await Assert.ThrowsAsync<TimeoutException>(() => Arrive(text));
+        Assert.Contains("If it has no certificate", waits.Message, StringComparison.Ordinal);
 
-        var refused = await Assert.ThrowsAsync<StoreUnavailableException>(
-            () => PostgresArrival.Await(options, TimeProvider.System, Assert.Fail, Cancel));
+        var authority = await server.UseCertificate();
 
-        Assert.Equal(SslMode.VerifyFull, mode);
+        var refused = await Assert.ThrowsAsync<StoreUnavailableException>(() => Arrive(text));
         Assert.Contains("Root Certificate=FILE", refused.Message, StringComparison.Ordinal);
+        await Arrive($"{text};Root Certificate={authority}");
+
+        Task Arrive(string at) => PostgresArrival.Await(
+            new() { ConnectionString = at, Region = _region },
+            TimeProvider.System,
+            why => throw new TimeoutException(why),
+            Cancel);
     }
 
     [Fact]
