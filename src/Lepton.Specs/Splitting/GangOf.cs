@@ -88,7 +88,8 @@ internal static class GangOf
         var ends = at.Field("endsWith");
         if (gang.EndsWith is { } name && !names.Contains(name))
         {
-            scope.Add(ends, $"there is no role {name}.", $"Use one of {string.Join(", ", names)}.");
+            var known = string.Join(", ", names.Select(one => Words.Shown(one)));
+            scope.Add(ends, $"there is no role {Words.Shown(name)}.", $"Use one of {known}.");
         }
 
         if (gang is { Mpi: true, EndsWith: not (null or First) })
