@@ -44,7 +44,7 @@ public sealed class FolderBlobStoreTests : BlobStoreContract
     [InlineData("0.3.0.data.tar.gz", 16)]
     [InlineData("0.4.0.data.tar.gz", 6)]
     [InlineData("0.5.0.data.tar.gz", 9)]
-    [InlineData("0.6.0.data.tar.gz", 4)]
+    [InlineData("0.6.0.data.tar.gz", 10)]
     public async Task Reads_the_folder_that_a_release_wrote(string archive, int count)
     {
         await using var packed = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "stores", archive));

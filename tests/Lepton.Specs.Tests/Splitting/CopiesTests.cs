@@ -123,8 +123,8 @@ public sealed class CopiesTests
     }
 
     [Theory]
-    [InlineData("diff -q", "/bin/sh", "-c", "diff -q \"$@\"", "compare")]
-    [InlineData("{script: 'test $(wc -c < $1) = $(wc -c < $2)'}", "/bin/sh", "-c", "test $(wc -c < $1) = $(wc -c < $2)", "compare")]
+    [InlineData("diff -q", "/bin/sh", "-o", "errexit", "-c", "diff -q \"$@\"", "compare")]
+    [InlineData("{script: 'test $(wc -c < $1) = $(wc -c < $2)'}", "/bin/sh", "-o", "errexit", "-c", "test $(wc -c < $1) = $(wc -c < $2)", "compare")]
     [InlineData("{script: '#!/bin/bash\ncmp \"${1}\" \"$2\"'}", "/bin/bash", "-c", "#!/bin/bash\ncmp \"$${1}\" \"$2\"", "compare")]
     [InlineData("[h5diff]", "h5diff")]
     public void It_is_given_the_two_files_as_its_last_arguments(string compare, params string[] expected)

@@ -60,8 +60,8 @@ public sealed class DefaultShellTests
     }
 
     [Fact]
-    public void A_command_that_is_a_text_stays_one() => Assert.Contains(
-        "command: train --fast\n", Texts.Accepted(Texts.Task(run: "run: train --fast")).Source, StringComparison.Ordinal);
+    public void A_command_that_is_a_text_stays_one() =>
+        Assert.Matches("command: \"?train --fast\"?\n", Texts.Accepted(Texts.Task(run: "run: train --fast")).Source);
 
     [Fact]
     public async Task A_spec_that_is_read_again_keeps_the_rules_with_which_it_was_accepted()

@@ -35,7 +35,7 @@ public sealed class ResumeFieldsTests
     [Theory]
     [InlineData("[python, -c, a]", "python|-c|a")]
     [InlineData("[bash, train.sh, -c, a.yaml]", "bash|train.sh|-c|a.yaml")]
-    [InlineData("a b >log 2>&1", "/bin/sh|-c|a b >log 2>&1 \"$@\"|sh")]
+    [InlineData("a b >log 2>&1", "/bin/sh|-o|errexit|-c|a b >log 2>&1 \"$@\"|sh")]
     [InlineData("[bash, -lc, 'a \"$@\"; b']", "bash|-lc|a \"$@\"; b|sh")]
     public void A_shell_passes_the_arguments_on(string run, string command) => Assert.Equal(
         command, string.Join('|', Texts.Accepted(Texts.Task(Resumes, $"run: {run}")).Groups[0].Template.Command));
