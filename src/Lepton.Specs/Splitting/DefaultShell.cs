@@ -4,7 +4,7 @@ using Lepton.Model;
 
 namespace Lepton.Specs;
 
-/// <summary>Runs a script that names no interpreter. It stops at its first failed command, also in a pipeline.</summary>
+/// <summary>Runs a script that names no interpreter. It stops at the first failure, also in a pipeline.</summary>
 internal static partial class DefaultShell
 {
     private const string Sh = "/bin/sh";
