@@ -70,6 +70,7 @@ internal static class MountNamespace
         [
             .. (readOnly?.Bound ?? []).Select(path => $"mount -n -c --rbind {Quoted(path)} {Quoted(path)}"),
             .. (readOnly?.ReadOnly ?? []).Select(path => $"{Remount} {Quoted(path)}"),
+            .. (readOnly?.Hidden ?? []).Select(path => $"mount -n -c -t tmpfs -o ro,mode=0 lepton {Quoted(path)}"),
         ];
         var covers = paths.Select(CoverOf).ToHashSet();
 

@@ -9,6 +9,19 @@ namespace Lepton.Agent.Attempts;
 /// <param name="ReadOnly">Those that are then made read-only, and the machine's mounts below them.</param>
 internal sealed partial record ReadOnlyMounts(IReadOnlyList<string> Bound, IReadOnlyList<string> ReadOnly)
 {
+    /// <summary>The folders that an empty one covers. They are the volumes of other teams.</summary>
+    public IReadOnlyList<string> Hidden { get; init; } = [];
+
+    /// <summary>Also hides some folders, except those that hold a path which the task needs.</summary>
+    public static ReadOnlyMounts? Hiding(
+        ReadOnlyMounts? mounts, IEnumerable<string> folders, IEnumerable<string> needed)
+    {
+        var kept = needed.Select(Real).OfType<string>();
+        var hidden = folders.Select(Real).OfType<string>().Where(folder => !kept.Any(path => IsIn(path, folder)))
+            .OrderByDescending(folder => folder.Length).ToList();
+        return hidden.Count == 0 ? mounts : (mounts ?? new([], [])) with { Hidden = hidden };
+    }
+
     /// <summary>Returns null if there is nothing to protect.</summary>
     /// <param name="writable">These stay writable, also if they lie in a read-only folder or are one.</param>
     public static ReadOnlyMounts? Of(IReadOnlyCollection<string> readOnly, IEnumerable<string> writable)

@@ -81,9 +81,9 @@ internal sealed class Preparation(
         };
         await hooks.Prepare(draft, cancel);
         List<string> shared = [.. draft.SharedFolders, .. volumes.Paths(areWritable: true)];
-        var mounts = IsContained
-            ? null
-            : ReadOnlyMounts.Of([.. toProtect, .. draft.ProtectedFolders], [.. shared, folder.Shared ?? folder.Home]);
+        var mounts = IsContained ? null : await WithoutOtherTeams(
+            ReadOnlyMounts.Of([.. toProtect, .. draft.ProtectedFolders], [.. shared, folder.Shared ?? folder.Home]),
+            [.. shared, .. draft.ProtectedFolders, folder.Home, folder.Shared ?? folder.Home]);
         List<MappedFolder> mapped = TaskMounts.CheckpointOf(run.Template, folder) is { } saves ? [saves] : [];
         if (run.Template.Image is not null && folder.View.Mounted.Count > 0)
         {
@@ -150,6 +150,15 @@ internal sealed class Preparation(
         }
 
         return [];
+    }
+
+    /// <summary>Hides from a process the volumes that its team may not use, as a container would.</summary>
+    private async Task<ReadOnlyMounts?> WithoutOtherTeams(ReadOnlyMounts? mounts, IEnumerable<string> needed)
+    {
+        var isOpen = nodeVolumes.ToLookup(volume => volume.IsOpenTo(assignment.Run.Tenant));
+        if (!isOpen.Contains(false) || !await MayMount()) return mounts;
+        var (foreign, own) = (readOnlyVolumes.Answering(isOpen[false]), readOnlyVolumes.Answering(isOpen[true]));
+        return ReadOnlyMounts.Hiding(mounts, await foreign, [.. needed, .. await own]);
     }
 
     private Task StageInputs(Reservation reserved, CancellationToken cancel) =>

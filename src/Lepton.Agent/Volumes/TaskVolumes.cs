@@ -21,7 +21,7 @@ internal sealed record TaskVolumes(IReadOnlyList<Volume> All, string? Checkpoint
         var volumes = new List<Volume>();
         foreach (var name in run.Template.Volumes ?? [])
         {
-            var volume = ofNode.FirstOrDefault(v => v.Name == name && (v.Teams.IsEmpty || v.Teams.Contains(run.Tenant)))
+            var volume = ofNode.FirstOrDefault(v => v.Name == name && v.IsOpenTo(run.Tenant))
                 ?? throw Later($"This node has no volume {name} for team {run.Tenant}.");
             await RequireMounted(volume, cancel);
             volumes.Add(volume);

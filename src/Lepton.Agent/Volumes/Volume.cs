@@ -16,6 +16,8 @@ internal sealed record Volume(string Name, string Path, bool IsWritable, Immutab
     public IEnumerable<string> Abilities => VolumeAbilities.Offered(Name, IsWritable, Teams)
         .Concat(TakesCheckpoints ? VolumeAbilities.OfferedForCheckpoints(Name, Teams) : []);
 
+    public bool IsOpenTo(TenantId team) => Teams.IsEmpty || Teams.Contains(team);
+
     /// <summary>Reads the values of <c>--volume</c>, each <c>NAME=PATH[,ro][,teams=A+B]</c>.</summary>
     /// <param name="stateFolder">A volume must not show it to containers.</param>
     /// <param name="forCheckpoints">The value of <c>--checkpoint-volume</c>.</param>

@@ -80,6 +80,26 @@ public sealed class VolumeTests : IDisposable
     }
 
     [Fact]
+    [IntegrationTier]
+    public async Task A_process_does_not_see_the_volumes_of_other_teams()
+    {
+        Assert.SkipUnless(await MountNamespace.IsAllowed(), "The agent's user cannot mount.");
+        await using var bench = new Bench();
+        var own = Mounted("outer/own", ",teams=default")["outer/".Length..];
+        string[] others = [Mounted("theirs", ",teams=nlp"), Mounted("frozen", ",ro,teams=nlp")];
+        var host = Host(bench, [.. others, Mounted("outer", ",teams=nlp"), own]);
+        var assignment = bench.Assignment(
+            ["sh", "-c", $"cd {_root}; touch theirs/new 2>&-; grep -ls word theirs/* frozen/* outer/own/*; true"]);
+
+        host.Start(assignment);
+
+        await bench.Reports.HasEnded(assignment.Attempt);
+        Assert.Equal("outer/own/words\n", bench.Data.Log(assignment.Attempt));
+        Assert.Equal([$"{_root}/theirs/words"], Directory.GetFiles($"{_root}/theirs"));
+        await host.Drained();
+    }
+
+    [Fact]
     public async Task An_agent_that_cannot_mount_refuses_a_read_only_volume_that_tasks_could_write_to()
     {
         await using var bench = new Bench(change: parts => parts with { MayMount = () => Task.FromResult(false) });
