@@ -8,6 +8,9 @@ namespace Lepton.Hosting;
 /// <remarks>The logs of an active job are never old, whichever region owns it.</remarks>
 internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionOptions options)
 {
+    /// <summary>Longer logs go first, so that a few tasks which print gigabytes cost no others their logs.</summary>
+    private const long LongLog = 8L << 20;
+
     /// <summary>Gives what other regions claim. It is called only if an old log is of one of their jobs.</summary>
     public Func<Task<FleetClaims>> Others { get; init; } = static () => Task.FromResult(FleetClaims.None);
 
@@ -16,12 +19,12 @@ internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionO
     /// <summary>How many logs went.</summary>
     public async Task<int> Run(DateTimeOffset now, CancellationToken cancel)
     {
-        var all = logs.All().OrderBy(log => log.ChangedAt).ToList();
+        var all = logs.All().OrderBy(log => (log.SizeBytes <= LongLog, log.ChangedAt)).ToList();
         var total = all.Sum(log => log.SizeBytes);
         var removed = 0;
         foreach (var (path, size, changedAt) in all)
         {
-            if (changedAt >= now - options.Logs && total <= options.MaxLogBytes) break;
+            if (changedAt >= now - options.Logs && total <= options.MaxLogBytes) continue;
             if (await IsLive(path, cancel)) continue;
             if (total <= options.MaxLogBytes && await IsOfLiveJob(path, cancel)) continue;
             FileLogStore.Remove(path);

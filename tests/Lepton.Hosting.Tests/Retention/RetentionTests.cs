@@ -163,6 +163,18 @@ public sealed class RetentionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_very_long_log_goes_before_older_short_ones()
+    {
+        _options.MaxLogBytes = 1 << 20;
+        await Log(0, 300_000, Lately);
+        await Log(1, 9 << 20, Lately.AddHours(1));
+
+        Assert.Equal(1, (await Sweep()).Logs);
+
+        Assert.NotNull(await _logs.Extent(Attempt(0), Cancel));
+    }
+
+    [Fact]
     public async Task Old_artifacts_go_unless_a_row_names_them_or_they_were_used_lately()
     {
         byte[] lost = [1], named = [2], used = [3];

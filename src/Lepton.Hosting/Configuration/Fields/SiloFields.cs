@@ -99,7 +99,8 @@ internal static class SiloFields
         .Field(r => r.Artifacts, s_kept, "How long an artifact is kept after its last use.")
         .Field(r => r.Audit, s_kept, "How long [calls](../operate/sign-in.md#who-did-what) are kept.")
         .Field(r => r.MaxAuditEntries, Whole(1_000), "How many calls are kept.", name: "auditEntries")
-        .Field(r => r.MaxLogBytes, Size(MiB), "The size of all logs above which the oldest are removed.",
+        .Field(r => r.MaxLogBytes, Size(MiB),
+            "The size of all logs above which the oldest are removed, beginning with those above 8 MiB.",
             name: "logBytes")
         .Field(r => r.MaxArtifactBytes, Size(MiB),
             "The size of all artifacts above which the oldest are removed. "
