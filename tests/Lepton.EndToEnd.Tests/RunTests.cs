@@ -46,7 +46,9 @@ public sealed class RunTests : IDisposable
             files: .
             placement: {regions: [eu-west]}
             tasks:
-              - {name: many, split: {by: count, count: 2}, run: {script: 'sh main.sh "$LEPTON_INDEX" | head -1'}}
+              - name: many
+                split: {by: count, count: 2}
+                run: {script: '(sh main.sh "$LEPTON_INDEX" || [ $? = 7 ]) | sed -n 1p'}
             """);
         var submitted = await Lepton(fleet, "submit", "job.yaml", "--follow");
         Assert.True(submitted.Exit == 0, submitted.Error);
