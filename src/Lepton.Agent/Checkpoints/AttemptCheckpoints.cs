@@ -24,6 +24,7 @@ internal sealed class AttemptCheckpoints(
 
     private static readonly TimeSpan s_startIsSeenWithin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_lookPerFile = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan s_lookIfEmpty = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_firstSearch = TimeSpan.FromSeconds(5);
 
     private DateTimeOffset _startedAt, _dueAt, _searchAt;
@@ -37,7 +38,10 @@ internal sealed class AttemptCheckpoints(
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
     public EarlierResults Earlier => sender.Earlier;
 
-    private TimeSpan? Every => assignment.Run.Template.CheckpointEvery;
+    private TimeSpan? Every => assignment.Run.Template.UploadsSavesEvery;
+
+    /// <summary>Its spec says that it saves, so a folder that stays empty is worth a search.</summary>
+    private bool IsMeantToSave => assignment.Run.Template.CheckpointEvery is not null;
 
     private bool IsMember => assignment.Run.Gang is not null;
 
@@ -48,6 +52,10 @@ internal sealed class AttemptCheckpoints(
     private SaveWatch Watch => Saves.Watch;
 
     private KeptCheckpoint? Last => Uploads.Last;
+
+    /// <summary>Most tasks never save, so their empty folders are looked at less often.</summary>
+    private TimeSpan Pause =>
+        _count == 0 && !IsMeantToSave ? s_lookIfEmpty : Saves.LookEvery + (s_lookPerFile * _count);
 
     private bool IsIdle =>
         _signal is null && Watch.IncompleteSince is null && Uploads.Delayed is null && !Uploads.Unsent.Any();
@@ -78,9 +86,9 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Sends sets until the attempt is over.</summary>
     public async Task WhileRunning(CancellationToken over)
     {
-        if (!TaskPaths.AreNeeded(assignment.Run.Template)) return;
+        if (Every is null && !TaskPaths.AreNeeded(assignment.Run.Template)) return;
         var polling = new IdlePolling();
-        while (await Passed(Saves.LookEvery + (s_lookPerFile * _count), over))
+        while (await Passed(Pause, over))
         {
             if (files.Members is { Rank: 0 } members
                 && !polling.IsDue(clock.GetUtcNow(), _count, members.Open, IsIdle, Every)) continue;
@@ -121,7 +129,7 @@ internal sealed class AttemptCheckpoints(
         var set = Saves.Look(ReadNow());
         var now = clock.GetUtcNow();
         _count = set.Parts.Count + set.Logs.Count;
-        if (now >= _searchAt && ExpectsSave(set))
+        if (now >= _searchAt && IsMeantToSave && ExpectsSave(set))
         {
             _searchAt = now + s_firstSearch + ((now - _startedAt) / 10);
             reports.FindSavesElsewhere();
@@ -185,7 +193,7 @@ internal sealed class AttemptCheckpoints(
     {
         try
         {
-            if (Every is not null && ExpectsSave(files.Read())) reports.FindSavesElsewhere();
+            if (IsMeantToSave && ExpectsSave(files.Read())) reports.FindSavesElsewhere();
         }
         catch (Exception failure) when (CheckpointSet.IsFault(failure))
         {

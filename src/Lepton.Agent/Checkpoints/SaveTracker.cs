@@ -41,7 +41,7 @@ internal sealed class SaveTracker(
         },
     };
 
-    private TimeSpan? Every => assignment.Run.Template.CheckpointEvery;
+    private TimeSpan? Every => assignment.Run.Template.UploadsSavesEvery;
 
     private bool IsMember => assignment.Run.Gang is not null;
 

@@ -49,6 +49,15 @@ public sealed record TaskTemplate
     /// <summary>Interval at which the task is expected to write checkpoints; null = it writes none.</summary>
     [Id(11)] public TimeSpan? CheckpointEvery { get; init; }
 
+    /// <summary>Programs save less often than this, so each of their saves is uploaded.</summary>
+    internal static TimeSpan EverySave { get; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How often its node uploads what it has saved. The scheduler counts only on <see cref="CheckpointEvery"/>,
+    /// because a program that states nothing may never save.
+    /// </summary>
+    internal TimeSpan? UploadsSavesEvery => CheckpointEvery ?? (CheckpointPath is null ? EverySave : null);
+
     [Id(12)] public DateTimeOffset? StartAfter { get; init; }
 
     /// <summary>True: the no-op handler that runs inside the agent, for measuring the path without a process.</summary>

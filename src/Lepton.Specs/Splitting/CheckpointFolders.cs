@@ -5,11 +5,8 @@ namespace Lepton.Specs;
 /// <summary>Reads <c>checkpoint.folder</c>.</summary>
 internal static class CheckpointFolders
 {
-    /// <summary>Programs save less often than this, so each of their saves is uploaded.</summary>
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
-
     public static TimeSpan? IntervalOf(WorkDocument work) =>
-        work.Checkpoint?.Every ?? (work.Checkpoint?.Folder is null ? null : s_interval);
+        work.Checkpoint?.Every ?? (work.Checkpoint?.Folder is null ? null : TaskTemplate.EverySave);
 
     /// <summary>The folder as a path below the task's files, or as an absolute one.</summary>
     public static string? Of(WorkDocument work)

@@ -34,6 +34,17 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
         Assert.Equal("7\n7\nraw", _bench.Data.Log(next.Attempt));
     }
 
+    [Fact]
+    public async Task A_save_leaves_the_node_without_a_setting()
+    {
+        var assignment = _bench.Assignment(["sh", "-c", "echo 7 >$CHECKPOINT_DIR/state; exec sleep 600"]);
+        Assert.Null(assignment.Run.Template.CheckpointEvery);
+
+        _bench.Host.Start(assignment);
+
+        Assert.Equal(1, (await Saved(assignment.Attempt, 1)).Files);
+    }
+
     /// <summary>Many programs go on from the newest file: max(files, key=os.path.getmtime).</summary>
     [Fact]
     public async Task Files_come_back_with_their_times()
