@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Containers.Apptainer;
@@ -43,6 +45,16 @@ internal sealed class SessionPlanner(
 
     private static readonly string[] s_shell = ["/bin/sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"];
     private static readonly TimeSpan s_waitForContainer = TimeSpan.FromSeconds(20);
+
+    /// <summary>
+    /// The launcher of a workspace knows its programs by their limit of file locks, which Linux ignores. All children
+    /// inherit it, and unlike their variables it outlasts a new process title. Dash calls it -w, and bash -x.
+    /// </summary>
+    private string Mark => assignment.Run.Template.IsWorkspace()
+        && SHA256.HashData(Encoding.UTF8.GetBytes($"{assignment.Attempt}")) is var hash
+        && ((BinaryPrimitives.ReadUInt32BigEndian(hash) >> 2) | (1u << 30)) is var number
+            ? FormattableString.Invariant($"{{ ulimit -Sw {number} || ulimit -Sx {number}; }} 2>/dev/null; ")
+            : "";
 
     private readonly string _id = RandomNumberGenerator.GetHexString(24, lowercase: true);
 
@@ -98,7 +110,7 @@ internal sealed class SessionPlanner(
             (command, variables, start) = (image.Wrap(command), ApptainerEngine.EnvironmentOf(image.Program, all), "/");
         }
 
-        command = ["/bin/sh", "-c", Parent, "lepton", .. command];
+        command = ["/bin/sh", "-c", Mark + Parent, "lepton", .. command];
         var seen = folder.AsSeen(start);
         if (setting.User is { } user)
         {
