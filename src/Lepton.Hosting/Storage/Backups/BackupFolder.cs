@@ -12,6 +12,7 @@ public static class BackupFolder
 {
     internal const string Artifacts = "artifacts";
 
+    private const string Order = "order.txt";
     private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss'Z'";
 
     internal static string NameOf(DateTimeOffset takenAt) =>
@@ -31,11 +32,26 @@ public static class BackupFolder
         return Path.Combine(target, $"unfinished-{Convert.ToHexStringLower(hash)[..12]}");
     }
 
-    /// <summary>Finished backups of a region, oldest first.</summary>
-    internal static IReadOnlyList<string> Of(string regionFolder) => !Directory.Exists(regionFolder) ? [] :
-    [
-        .. Directory.EnumerateDirectories(regionFolder).Where(IsBackup).Order(StringComparer.Ordinal),
-    ];
+    /// <summary>Notes that a backup is the newest, because the clock that names it may be wrong.</summary>
+    internal static void NoteNewest(string backup)
+    {
+        var home = Path.GetDirectoryName(backup)!;
+        var names = Of(home).Append(backup).Select(folder => $"{Path.GetFileName(folder)}\n");
+        AtomicFile.Write(Path.Combine(home, Order), string.Concat(names));
+    }
+
+    /// <summary>Finished backups of a region, oldest first. Those that its list lacks come first.</summary>
+    internal static IReadOnlyList<string> Of(string regionFolder)
+    {
+        if (!Directory.Exists(regionFolder)) return [];
+        var list = Path.Combine(regionFolder, Order);
+        var made = File.Exists(list) ? File.ReadAllLines(list) : [];
+        return
+        [
+            .. Directory.EnumerateDirectories(regionFolder).Where(IsBackup).Order(StringComparer.Ordinal)
+                .OrderBy(folder => Array.IndexOf(made, Path.GetFileName(folder))),
+        ];
+    }
 
     /// <summary>The backup that a person means by a folder: itself, or the newest in it.</summary>
     /// <param name="region">Whose backup is wanted; null: nobody said.</param>

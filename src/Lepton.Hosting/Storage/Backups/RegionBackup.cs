@@ -94,9 +94,10 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
             DurableFile.SyncDisk(unfinished);
             var folder = BackupFolder.NewIn(home, takenAt);
             Directory.CreateDirectory(home);
+            BackupFolder.NoteNewest(folder);
             Directory.Move(unfinished, folder);
             DurableFile.SyncDisk(home);
-            var removed = keep is { } most ? Prune(home, most) : [];
+            var removed = keep is { } most ? Prune(folder, most) : [];
             return new BackupResult(
                 folder,
                 info,
@@ -145,9 +146,11 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
     }
 
     /// <summary>Old backups first, then the artifacts that none of the others names.</summary>
-    private static List<string> Prune(string home, int keep)
+    /// <remarks>One with a later time than the new backup stays, because either clock may be the wrong one.</remarks>
+    private static List<string> Prune(string made, int keep)
     {
-        var removed = BackupFolder.Of(home).SkipLast(keep).ToList();
+        var home = Path.GetDirectoryName(made)!;
+        var removed = BackupFolder.Of(home).SkipLast(keep).Where(old => string.CompareOrdinal(old, made) < 0).ToList();
         foreach (var folder in removed) Directory.Delete(folder, recursive: true);
         if (removed.Count > 0)
         {

@@ -34,7 +34,7 @@ internal static class UpgradeCopy
         }
 
         AtomicFile.Commit(unfinished, name);
-        foreach (var old in All(store).SkipLast(Kept)) File.Delete(old);
+        foreach (var old in All(store).Except([name]).SkipLast(Kept - 1)) File.Delete(old);
     }
 
     /// <summary>Oldest first.</summary>

@@ -15,6 +15,22 @@ public sealed class RegionBackupTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _region.DisposeAsync();
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(-2)]
+    public async Task A_wrong_clock_costs_neither_the_new_backup_nor_a_later_one(int days)
+    {
+        await _region.Begin();
+        var clock = new Microsoft.Extensions.Time.Testing.FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(days));
+        var first = await _region.Save(keep: 1, days > 0 ? clock : null);
+
+        var second = await _region.Save(keep: 1, days > 0 ? null : clock);
+
+        Assert.Empty(second.Removed);
+        Assert.Equal([first.Folder, second.Folder], BackupFolder.Of(Path.GetDirectoryName(second.Folder)!));
+        Assert.Equal(second.Folder, BackupFolder.Find(_region.Backups, null));
+    }
+
     [Fact]
     public async Task Rows_artifacts_and_logs_come_back()
     {

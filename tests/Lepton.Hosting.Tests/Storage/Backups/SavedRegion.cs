@@ -67,8 +67,8 @@ internal sealed class SavedRegion : IAsyncDisposable
     public Task Log(int index, string text) =>
         Logs.Append(new AttemptId(new TaskId(Some.Job(), index), 1), 0, Encoding.UTF8.GetBytes(text), Cancel);
 
-    public Task<BackupResult> Save(int? keep = null) =>
-        new RegionBackup(Codecs.Machines, TimeProvider.System).Make(Folder, Backups, null, keep, Cancel);
+    public Task<BackupResult> Save(int? keep = null, TimeProvider? clock = null) =>
+        new RegionBackup(Codecs.Machines, clock ?? TimeProvider.System).Make(Folder, Backups, null, keep, Cancel);
 
     public Task<RestoreResult> Restore(
         string backup,
