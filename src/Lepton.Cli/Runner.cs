@@ -37,7 +37,8 @@ internal sealed class Runner(Terminal terminal, GlobalOptions globals, TimeProvi
             if (settings.Owner is { } owner) context = context.At(owner.Server, owner.Key);
             try
             {
-                return await body(parsed, context);
+                var code = await body(parsed, context);
+                return code == ExitCodes.Done && printer.IsPartial ? ownFailure ?? ExitCodes.Unreachable : code;
             }
             finally
             {

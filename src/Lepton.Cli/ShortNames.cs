@@ -40,7 +40,7 @@ internal static class ShortNames
         var jobs = await context.Lepton.ListJobsAsync(new JobFilter { Name = name, Limit = 2 }, context.Cancel);
         if (jobs.Items.Where(job => job.Name == name).MaxBy(job => job.SubmittedAt) is not { } newest) return typed;
         if (jobs.Total > 1) context.Print.Note($"the newest of {jobs.Total} jobs named {name}: {newest.Id}");
-        context.Print.Missing(jobs);
+        foreach (var region in jobs.Missing ?? []) context.Print.Note($"{region.Region} is missing: {region.Why}");
         return newest.Id + typed[name.Length..];
     }
 

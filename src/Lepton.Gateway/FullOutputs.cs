@@ -8,19 +8,25 @@ namespace Lepton.Client.Cluster;
 /// <param name="open">Opens an artifact, wherever it lies; null: the records stand as they are.</param>
 internal sealed class FullOutputs(Func<ArtifactRef, CancellationToken, Task<Stream>>? open)
 {
-    /// <summary>Names that one answer may gain; what is beyond stays short, with the list as its last name.</summary>
+    /// <summary>After so many names, a page leaves further lists unread. One task alone has no limit.</summary>
     public const int InOneAnswer = 200_000;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan s_perName = TimeSpan.FromMicroseconds(100);
+
+    /// <summary>The answer is about one task.</summary>
+    public bool IsUnlimited { get; init; }
+
     private int _left = InOneAnswer;
 
-    /// <summary>All outputs; those of the record when the list cannot be had now.</summary>
+    /// <summary>All outputs; those of the record, which name the list, when that cannot be had now.</summary>
     public async Task<ImmutableArray<ArtifactRef>> Of(ImmutableArray<ArtifactRef> outputs, CancellationToken cancel)
     {
-        if (open is null || OutputList.In(outputs) is not { } list || list.Listed > _left) return outputs;
+        if (open is null || OutputList.In(outputs) is not { } list) return outputs;
+        if (list.Listed > _left && !IsUnlimited) return outputs;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(s_patience);
+        limit.CancelAfter(s_patience + (list.Listed * s_perName));
         try
         {
             await using var content = await open(list, limit.Token);

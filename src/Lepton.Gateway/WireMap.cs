@@ -400,6 +400,7 @@ internal static class WireMap
             Sha256 = a.Sha256,
             SizeBytes = a.SizeBytes,
             Executable = a.IsExecutable ? true : null,
+            Lists = a.Listed > 0 ? a.Listed : null,
         }),
     ];
 

@@ -81,6 +81,20 @@ class HttpTests(FolderTest):
         self.assertEqual([], os.listdir())
         self.assertEqual(b"whole", lp.File("a", self.stored(server, "a")).download().read_bytes())
 
+    def test_a_download_continues_where_it_stopped(self) -> None:
+        rest = (206, {"Content-Range": "bytes 2-4/5"}, b"ole")
+        server, seen = self.serve((200, {"Content-Length": "5"}, b"who"), rest)
+        with self.refused("incomplete"):
+            lp.File("a", self.stored(server, "a", retry_seconds=0)).download()
+        for _ in range(2):
+            self.assertEqual(b"whole", lp.File("a", self.stored(server, "a")).download().read_bytes())
+        self.assertEqual(([None, "bytes=2-"], ["a"]), ([headers.get("Range") for headers in seen], os.listdir()))
+
+    def test_a_list_that_lacks_a_region_is_an_error(self) -> None:
+        server, _ = self.serve((200, {}, b'{"items": [], "missing": [{"region": "eu-west", "why": "No answer."}]}'))
+        with self.refused("lacks eu-west"):
+            lp.schedules(client=lp.Client(server))
+
     def test_no_name_of_an_output_leads_out_of_the_folder(self) -> None:
         server, seen = self.serve((200, {}, b"whole"))
         for name in ("../out", f"{self.home}/out"):

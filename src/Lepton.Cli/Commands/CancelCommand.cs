@@ -121,7 +121,7 @@ internal static class CancelCommand
         {
             var page = await context.Lepton.ListJobsAsync(filter, context.Cancel);
             ids.AddRange(page.Items.Select(j => j.Id));
-            if (filter.Cursor is null) context.Print.Missing(page);
+            if (filter.Cursor is null) context.Print.Missing(page.Missing);
             filter = filter with { Cursor = page.NextCursor };
         }
         while (filter.Cursor is not null);

@@ -154,7 +154,7 @@ internal static class CostCommand
             print.Note("Idle machines of pools are left out. To see them: --by kind --source ledger");
         }
 
-        foreach (var region in report.Missing ?? []) print.Warn($"{region.Region} is missing: {region.Why}");
+        print.Missing(report.Missing);
         if (report.RetainedFrom is { } retained)
         {
             print.Warn($"Jobs that ended before {retained:u} are past retention. The ledger has them: --source ledger");

@@ -27,7 +27,7 @@ internal static class FeedbackCommand
                 from, parsed.GetValue(filter), parsed.GetValue(owner), context.Cancel);
             context.Print.Data(
                 found, LeptonJson.Default.Feedback, f => f.Groups.Select(g => g.Name), f => FeedbackView.Show(context.Print, f));
-            foreach (var region in found.Missing ?? []) context.Print.Note($"{region.Region} is missing: {region.Why}");
+            context.Print.Missing(found.Missing);
             return ExitCodes.Done;
         });
         return command;

@@ -31,7 +31,7 @@ internal static class PoolsCommand
                 LeptonJson.Default.PagePoolDetail,
                 p => p.Items.Select(pool => pool.Name).Distinct(),
                 p => Show(print, p.Items, wanted is not null, context.Now));
-            foreach (var missing in page.Missing ?? []) print.Warn($"{missing.Region} is missing: {missing.Why}");
+            print.Missing(page.Missing);
             if (page is { Total: 0, Missing: null }) print.Paragraph($"There are no pools. {HowToAdd}");
             return ExitCodes.Done;
         });

@@ -11,6 +11,7 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton status [ID] [--watch]</c>: one job or task, or, without an id, the fleet and what is alive in it.</summary>
 internal static class StatusCommand
 {
+    private const int OutputsShown = 50;
     private const int WaitingShown = 10;
     private const int LiveJobsShown = 20;
 
@@ -145,7 +146,16 @@ internal static class StatusCommand
             context.Print.Line($"{m.Key} = {m.Value} (not finite)");
         }
 
-        foreach (var a in task.Artifacts) context.Print.Line($"{a.Name}  {Words.Bytes(a.SizeBytes)}  {a.Region}  sha256:{a.Sha256}");
+        foreach (var a in task.Artifacts.Where(file => file.Lists is null).Take(OutputsShown))
+        {
+            context.Print.Line($"{a.Name}  {Words.Bytes(a.SizeBytes)}  {a.Region}  sha256:{a.Sha256}");
+        }
+
+        if (task.Artifacts.Length > OutputsShown || !task.HasAllFiles())
+        {
+            context.Print.Line($"and more files; all: lepton outputs {task.Id}");
+        }
+
         WorkingFileWords.Show(context, [task]);
         if (task.PublishedTo is { } prefix) context.Print.Line($"outputs are in {prefix}");
         if (task.PublishFailure is { } failure) context.Print.Line($"outputs were not published: {failure}");
@@ -282,7 +292,7 @@ internal static class StatusCommand
         var whose = user is null ? "" : $" of {user}";
         if (jobs.Items.Length + list.Services.Count > 0) await list.Show(context);
         else context.Print.Line($"No job{whose} is alive. Submit one: lepton submit FILE");
-        if (user is not null) context.Print.Missing(jobs);
+        if (user is not null) context.Print.Missing(jobs.Missing);
         if (jobs.Truncated) context.Print.Note(FormattableString.Invariant($"{jobs.Items.Length} of {jobs.Total:N0} live jobs; all: lepton jobs --live"));
         return ExitCodes.Done;
     }

@@ -57,7 +57,7 @@ internal sealed record OutputChoice
         if (job.Tasks == 1 && tasks is null) one ??= $"{job.Id}/0";
         List<TaskSummary> chosen = one is null
             ? await TasksOf(context, job, tasks)
-            : [await context.Lepton.GetTaskAsync(one, context.Cancel)];
+            : [await TaskFiles.WithFiles(context.Lepton, one, context.Time, context.Cancel)];
         var files = chosen.SelectMany(ChosenOutput.AllOf).ToList();
         var meant = patterns.Count == 0 ? files : [.. files.Where(f => patterns.Any(p => IsMeant(p, f)))];
         var writers = meant.Select(file => file.Task).ToHashSet(StringComparer.Ordinal);
@@ -104,7 +104,10 @@ internal sealed record OutputChoice
         var chosen = new List<TaskSummary>();
         await foreach (var task in new JobHandle(context.Lepton, job.Id).TasksAsync(context.Cancel))
         {
-            if (tasks?.Has(task) != false) chosen.Add(task);
+            if (tasks?.Has(task) == false) continue;
+            chosen.Add(task.HasAllFiles()
+                ? task
+                : await TaskFiles.WithFiles(context.Lepton, task.Id, context.Time, context.Cancel));
         }
 
         return chosen;

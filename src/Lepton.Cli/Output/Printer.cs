@@ -117,19 +117,23 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
     /// <summary>What a list leaves out, and how to see it.</summary>
     public void Rest<T>(Page<T> page, string what)
     {
-        Missing(page);
-        if (page.NextCursor is not null) Note(FormattableString.Invariant($"{page.Items.Length:N0} of {page.Total:N0} {what} shown; next: --cursor {page.NextCursor}"));
+        Missing(page.Missing);
+        var least = page.TotalIsMinimum is true ? "at least " : "";
+        if (page.NextCursor is not null) Note(FormattableString.Invariant($"{page.Items.Length:N0} of {least}{page.Total:N0} {what} shown; next: --cursor {page.NextCursor}"));
         else if (page.Total == 0) Note($"no {what}");
     }
 
+    /// <summary>Something that was printed lacks a region, so the command fails.</summary>
+    public bool IsPartial { get; private set; }
+
     /// <summary>Names the regions that a list lacks.</summary>
-    public void Missing<T>(Page<T> page)
+    public void Missing(IEnumerable<MissingRegion>? regions)
     {
-        if (page.Missing is not { IsDefaultOrEmpty: false } missing) return;
-        foreach (var region in missing)
+        foreach (var region in regions ?? [])
         {
             var heard = region.LastHeardAt is { } at ? $"; last seen {Words.Span(time.GetUtcNow() - at)} ago" : "";
-            Note($"{region.Region} is missing: {region.Why.TrimEnd('.')}{heard}");
+            Warn($"{region.Region} is missing: {region.Why.TrimEnd('.')}{heard}");
+            IsPartial = true;
         }
     }
 

@@ -84,6 +84,11 @@ public readonly record struct JobHandle(ILepton Lepton, string Id)
         do
         {
             var page = await Lepton.ListTasksAsync(new TaskFilter { Job = Id, Limit = ListLimits.Longest, Cursor = cursor }, cancel);
+            if (page.Missing is [var silent, ..])
+            {
+                throw TaskFiles.Incomplete($"The tasks of {Id} cannot all be listed. {silent.Why}");
+            }
+
             foreach (var task in page.Items) yield return task;
             cursor = page.NextCursor;
         }

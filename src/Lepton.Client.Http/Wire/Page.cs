@@ -13,6 +13,12 @@ public sealed record Page<T>
     /// <summary>How many match in all, in the regions that answered.</summary>
     public required long Total { get; init; }
 
+    /// <summary>
+    /// True if more may match than <see cref="Total"/> says, because only 10,000 jobs of a region were counted. The
+    /// pages still lead to every entry.
+    /// </summary>
+    public bool? TotalIsMinimum { get; init; }
+
     public required bool Truncated { get; init; }
 
     /// <summary>Regions whose part is missing because they did not answer.</summary>

@@ -251,4 +251,10 @@ public sealed record TaskArtifact
     public bool? Executable { get; init; }
 
     public required long SizeBytes { get; init; }
+
+    /// <summary>
+    /// Present if this is no file of the task, but the list of so many files, which this answer could not include.
+    /// The files of the answer are then incomplete: ask for the task again.
+    /// </summary>
+    public int? Lists { get; init; }
 }

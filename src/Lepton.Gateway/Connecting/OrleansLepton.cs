@@ -128,13 +128,13 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public async Task<TaskDetail> GetTaskAsync(string id, CancellationToken cancel = default)
     {
         var task = await Ask(lepton => lepton.GetTaskAsync(id, cancel), cancel);
-        return HasMoreOutputs(task) ? await AskApi(lepton => lepton.GetTaskAsync(id, cancel), cancel) : task;
+        return task.HasAllFiles() ? task : await AskApi(lepton => lepton.GetTaskAsync(id, cancel), cancel);
     }
 
     public async Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default)
     {
         var page = await List(lepton => lepton.ListTasksAsync(filter, cancel), cancel);
-        return page.Items.Any(HasMoreOutputs)
+        return page.Items.Any(task => !task.HasAllFiles())
             ? await AskApi(lepton => lepton.ListTasksAsync(filter, cancel), cancel)
             : page;
     }
@@ -430,11 +430,6 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
 
     /// <remarks>The caller's synchronization context is left out, because it is blocked meanwhile.</remarks>
     public void Dispose() => Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
-
-    /// <summary>Its record names only the first, and a list of all that the API reads.</summary>
-    private static bool HasMoreOutputs(TaskSummary task) =>
-        task.Artifacts is { Length: OutputList.InRecordAtMost } and [.., { Name: OutputList.Name }]
-        || task.WorkingFiles?.Any(file => file.Name == WorkingFileList.Name) == true;
 
     private Task<T> Ask<T>(
         Func<ILepton, Task<T>> call, CancellationToken cancel, [CallerMemberName] string method = "") =>

@@ -12,7 +12,7 @@ from ._archive import Archive, pack
 from ._client import Client
 from ._errors import LeptonError
 from ._files import File, Folder, StrPath, name_in
-from ._http import Connection, Json
+from ._http import Connection, Json, whole
 from ._project import Project
 from ._run import Run
 from ._service import ROUTE, Service
@@ -103,7 +103,7 @@ def service(name: str, *, team: str | None = None, client: Client | None = None)
 def services(*, team: str | None = None, client: Client | None = None) -> list[Service]:
     """Lists the services of a team. Without one, an operator gets those of all teams."""
     connection = (client or Client())._connection
-    return [Service(connection, detail) for detail in connection.get(ROUTE, team=team)["items"]]
+    return [Service(connection, detail) for detail in whole(connection.get(ROUTE, team=team))]
 
 
 def _with_uris(spec: Mapping[str, Any]) -> Json:

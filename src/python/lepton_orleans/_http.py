@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import random
+import re
 import ssl
 import sys
 import time
@@ -93,29 +94,42 @@ class Connection:
         cursor = None
         while True:
             page = self.get(path, limit=500, cursor=cursor, **query)
-            yield from page["items"]
+            yield from whole(page)
             if not (cursor := page.get("nextCursor")):
                 return
 
     def download(self, path: str, target: Path, sha256: str) -> None:
-        """Writes the file whole and with this hash, or not at all."""
+        """Writes the file whole and with this hash, or not at all. It continues an earlier try."""
+        if target.is_file() and _hash(target) == sha256:
+            return
         target.parent.mkdir(parents=True, exist_ok=True)
-        partial = target.with_name(f".lepton-{uuid.uuid4().hex}")
+        name = hashlib.sha256(os.fsencode(sha256 + target.name)).hexdigest()[:32]
+        partial = target.with_name(f".lepton-{name}")
+        partial.touch()
+
+        def rest() -> dict[str, str]:
+            # The last byte is fetched again, so that a range is never empty.
+            return {"Range": f"bytes={size - 1}-"} if (size := partial.stat().st_size) else {}
 
         def save(response: Response) -> None:
-            digest = hashlib.sha256()
-            with partial.open("wb") as file:
+            given = re.match(r"bytes (\d+)-", response.headers.get("Content-Range", ""))
+            with partial.open("r+b") as file:
+                file.seek(int(given[1]) if given else 0)
                 while chunk := response.read(1 << 20):
-                    digest.update(chunk)
                     file.write(chunk)
-            if digest.hexdigest() != sha256:
+                file.truncate()
+                if file.tell() < int(response.headers.get("Content-Length", 0)) + (int(given[1]) if given else 0):
+                    raise http.client.HTTPException(f"'{target.name}' arrived incomplete")
+            if _hash(partial) != sha256:
+                partial.write_bytes(b"")
                 raise http.client.HTTPException(f"'{target.name}' arrived incomplete or damaged")
 
         try:
-            self.call("GET", path, save)
+            self.call("GET", path, save, each_try=rest)
             os.replace(partial, target)
         finally:
-            partial.unlink(missing_ok=True)
+            if partial.exists() and not partial.stat().st_size:
+                partial.unlink()
 
     def call(
         self,
@@ -128,10 +142,11 @@ class Connection:
         at: str = "",
         bring: Callable[[str], None] | None = None,
         held_seconds: float = 0,
+        each_try: Callable[[], dict[str, str]] = dict,
     ) -> T:
         """`at` binds the call to one server. `bring` takes the files of a spec to a server before it is called.
 
-        A long poll that is silent for `held_seconds` is no sign of a lost server.
+        A long poll that is silent for `held_seconds` is no sign of a lost server. `each_try` gives further headers.
         """
         given = {k: str(v).lower() if isinstance(v, bool) else v for k, v in (query or {}).items() if v is not None}
         target = path + (f"?{urlencode(given, doseq=True)}" if given else "")
@@ -146,7 +161,7 @@ class Connection:
             if body is not None and not isinstance(body, bytes):
                 sent["Content-Length"] = str(body.seek(0, os.SEEK_END))
                 body.seek(0)
-            request = Request(server + target, body, sent, method=method)
+            request = Request(server + target, body, sent | each_try(), method=method)
             request.keeps_connection = True
             guard = self.failover.guard(server, request, held_seconds) if may_move or at else contextlib.nullcontext()
             try:
@@ -184,6 +199,22 @@ class Connection:
         if self._token:
             sent["Authorization"] = f"Bearer {self._token}"
         return sent
+
+
+def whole(page: Json) -> list[Json]:
+    """Returns the entries of a page, unless it lacks those of a region."""
+    for missing in page.get("missing") or []:
+        lacks = f"The list lacks {missing['region']}. {missing['why']}"
+        raise LeptonError(lacks, "Try again when that region is back.", code="RegionUnreachable")
+    return list(page["items"])
+
+
+def _hash(path: Path) -> str:
+    digest = hashlib.sha256()
+    with path.open("rb") as file:
+        while chunk := file.read(1 << 20):
+            digest.update(chunk)
+    return digest.hexdigest()
 
 
 def _unreachable(server: str, reason: object) -> LeptonError:

@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 from . import _logs
 from ._errors import LeptonError, TaskFailed, also_as
 from ._files import File, Folder, Stored
-from ._http import Connection, Json
+from ._http import Connection, Json, Response
 from ._progress import Progress, progress_of
 from ._ranking import Facts
 from ._tags import TAG
@@ -199,8 +199,22 @@ class Run(Future[R]):
         return Facts(self.index, task["state"], task.get("stoppedEarly", False), params, metrics)
 
     def _stored(self, task: Json, field: str = "artifacts") -> Stored:
+        if any("lists" in file for file in task.get(field) or []):
+            task = self._with_files(field)
         files = {file["name"]: file for file in task.get(field) or []}
         return Stored(self._connection, f"{self._route}/outputs", files, self.id)
+
+    def _with_files(self, field: str) -> Json:
+        """A task with many files keeps their list in the region where it ran, which may be away."""
+
+        def read(response: Response) -> Json:
+            task: Json = json.load(response)
+            for file in task.get(field) or []:
+                if "lists" in file:
+                    raise TimeoutError(f"the list of {file['lists']} files of {self.id} in {file['region']} is missing")
+            return task
+
+        return self._connection.call("GET", self._route, read)
 
     def _settle(self, task: Json | None = None, result_file: bytes | None = None) -> None:
         """Completes the future of a task that has ended. It fetches what it is not given."""

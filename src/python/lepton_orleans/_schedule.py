@@ -6,7 +6,7 @@ from datetime import datetime
 from urllib.parse import quote
 
 from ._client import Client
-from ._http import Connection, Json
+from ._http import Connection, Json, whole
 from ._job import Job, _accepted
 
 ROUTE = "/api/v1/schedules"
@@ -67,10 +67,7 @@ def schedule(name: str, *, team: str | None = None, client: Client | None = None
 def schedules(*, team: str | None = None, client: Client | None = None) -> list[Schedule]:
     """Lists the schedules of a team. Without one, an operator gets those of all teams."""
     connection = (client or Client())._connection
-    page = connection.get(ROUTE, team=team)
-    for missing in page.get("missing") or []:
-        connection.say(f"the schedules of {missing['region']} may be missing: {missing['why']}")
-    return [Schedule(connection, detail) for detail in page["items"]]
+    return [Schedule(connection, detail) for detail in whole(connection.get(ROUTE, team=team))]
 
 
 def apply(connection: Connection, spec: Json | str) -> Schedule:

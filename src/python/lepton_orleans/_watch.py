@@ -21,7 +21,6 @@ _GATHER_SECONDS_EACH = 0.005
 _LONGEST_GATHER_SECONDS = 0.5
 _PAGE = 500
 # This output stands in for those that an answer has no room for.
-_OUTPUT_LIST = "all-outputs.json"
 # Each held call takes a file descriptor, and a program may wait for thousands of jobs.
 _MOST_HELD = 64
 
@@ -137,7 +136,7 @@ def _long_poll() -> Iterator[int]:
 
 def _given(task: Json, contents: dict[str, str]) -> tuple[Json | None, bytes | None]:
     """Returns the task and its result file, as far as an answer has them whole."""
-    files = {file["name"]: file["sha256"] for file in task["artifacts"]}
-    if _OUTPUT_LIST in files:
+    if any("lists" in file for file in task["artifacts"]):
         return None, None
+    files = {file["name"]: file["sha256"] for file in task["artifacts"]}
     return task, base64.b64decode(contents.get(files.get(RESULT_FILE, ""), "")) or None

@@ -58,7 +58,7 @@ public sealed class CostAndQueuesTests
         var run = await CliRun.Of(server, [.. month, "--csv", "-q"]);
 
         Assert.EndsWith("unpriced\n\"'=a,b\",8.5,0,8,1,,,,3,0,0\n", run.Out, StringComparison.Ordinal);
-        Assert.Equal("warning: south is missing: It was removed.\n", run.Err);
+        Assert.Equal((7, "warning: south is missing: It was removed\n"), (run.Exit, run.Err));
         var asked = server.Lepton.LastCostFilter!;
         Assert.Equal((start, start.AddMonths(1)), (asked.From, asked.To));
         Assert.EndsWith(

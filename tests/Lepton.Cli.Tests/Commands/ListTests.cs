@@ -257,6 +257,7 @@ public sealed class ListTests
         server.Lepton.Missing = [new MissingRegion { Region = "eu-west", Why = "No answer.", LastHeardAt = heard }];
         var nodes = await CliRun.AtNoon(server, "nodes");
         Assert.Contains("eu-west is missing: No answer; last seen 1m10s", nodes.Err, StringComparison.Ordinal);
+        Assert.Equal(7, nodes.Exit);
     }
 
     [Fact]

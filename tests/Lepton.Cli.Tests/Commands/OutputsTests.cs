@@ -24,6 +24,26 @@ public sealed class OutputsTests : IDisposable
         return server;
     }
 
+    [Theory]
+    [InlineData("download", 0)]
+    [InlineData("download", 1)]
+    [InlineData("outputs", 1)]
+    public async Task Fails_while_the_list_of_a_task_s_files_cannot_be_read(string command, int task)
+    {
+        await using var server = await With((0, "a", "first"), (task, "all-outputs.json", "[]"));
+        var files = server.Lepton.Tasks[task].Artifacts;
+        server.Lepton.Tasks[task] = server.Lepton.Tasks[task] with
+        {
+            Artifacts = files.SetItem(files.Length - 1, files[^1] with { Lists = 300 }),
+        };
+        string[] into = command == "download" ? ["-o", In("results")] : [];
+
+        var run = await CliRun.Of(["--server", $"{server.Address}", command, Job, .. into], "", time: new HastyClock());
+
+        Assert.Equal(7, run.Exit);
+        Assert.Contains("has a list of 300 files in us-east", run.Err, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Lists_task_name_size_and_region()
     {
@@ -151,5 +171,13 @@ public sealed class OutputsTests : IDisposable
 
         public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
             ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+    }
+
+    /// <summary>A minute passes between two looks at it.</summary>
+    private sealed class HastyClock : TimeProvider
+    {
+        private long _looks;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _looks) * 60 * TimestampFrequency;
     }
 }

@@ -133,7 +133,9 @@ public sealed class PoolsTests
 
         server.Lepton.Pools.Clear();
         server.Lepton.MissingPools = [new MissingRegion { Region = "eu-west", Why = "It does not answer." }];
-        Assert.Equal("warning: eu-west is missing: It does not answer.\n", (await CliRun.Of(server, "pools")).Err);
+        var some = await CliRun.Of(server, "pools");
+        Assert.Equal("warning: eu-west is missing: It does not answer\n", some.Err);
+        Assert.Equal(ExitCodes.Unreachable, some.Exit);
         Assert.Equal(ExitCodes.Unreachable, (await CliRun.Of(server, "pools", "tpu")).Exit);
     }
 

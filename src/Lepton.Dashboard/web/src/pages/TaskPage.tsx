@@ -249,9 +249,15 @@ function About({ task }: { task: TaskDetail }) {
 
 function Files({ task, title, files }: { task: TaskDetail; title: string; files: TaskDetail["artifacts"] }) {
   if (files.length === 0) return null;
+  const unread = files.find((file) => file.lists !== undefined);
   return (
     <>
       <h3>{title}</h3>
+      {unread && (
+        <div className="notice">
+          This list is incomplete: {unread.region} has the list of all {unread.lists} files, and does not answer.
+        </div>
+      )}
       <ul className="outputs">
         {files.map((file) => (
           <li key={file.name}>
