@@ -96,13 +96,28 @@ internal sealed partial class BuddyLogs(
             foreach (var mirror in mirrors.Select(record => (MirrorRow)record.Value.Row))
             {
                 var since = (mirror.HeardAt ?? time.GetUtcNow()) - (s_every * RoundsAfterEnd);
-                foreach (var prefix in BuddyJobs.Prefixes("task", mirror.Home))
+                var at = BuddyJobs.PrefixAt(directory.Self, mirror.Home);
+                var prefixes = BuddyJobs.Prefixes("task", mirror.Home).Select(prefix => at + prefix).ToList();
+                foreach (var prefix in prefixes)
                 {
-                    var scan = new RowScan(BuddyJobs.PrefixAt(directory.Self, mirror.Home) + prefix, false);
-                    await foreach (var record in rows.Scan(scan, cancel))
-                    {
-                        if (record.Value.Row is TaskRow task && !(task.EndedAt < since)) Note(mirror, task);
-                    }
+                    await foreach (var live in rows.Scan(new RowScan(prefix, true), cancel)) Meet(live);
+                }
+
+                // Only a whole kind is listed by time, without a look at older rows.
+                var kind = prefixes[0][..(prefixes[0].IndexOf('/', StringComparison.Ordinal) + 1)];
+                var recent = new RowList(kind, [], null, false, 1_000, null) { Since = since, WithoutTotal = true };
+                do
+                {
+                    var page = await rows.List(recent, cancel);
+                    foreach (var record in page.Records) Meet(record);
+                    recent = recent with { After = page.Next };
+                }
+                while (recent.After is not null);
+
+                void Meet(StoredRecord record)
+                {
+                    var isOfHome = prefixes.Exists(prefix => record.Key.StartsWith(prefix, StringComparison.Ordinal));
+                    if (isOfHome && record.Value.Row is TaskRow task) Note(mirror, task);
                 }
             }
 

@@ -72,6 +72,7 @@ internal sealed class MergedList<T>(
             Items = items.ToImmutable(),
             NextCursor = sources.Any(s => s.HasMore) ? Write(sources) : null,
             Total = total,
+            TotalIsMinimum = sources.Any(s => s.Page?.TotalIsMinimum is true) ? true : null,
             Truncated = items.Count < total || missing.Length > 0,
             Missing = missing.IsEmpty ? null : missing,
         };

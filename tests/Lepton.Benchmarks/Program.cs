@@ -41,6 +41,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     FuzzVerb.Create(),
     ViewersVerb.Create(),
     FleetVerb.Create(),
+    KeptVerb.Create(),
     SweepVerb.Create(),
     CompletionVerb.Create(),
     TuneVerb.Create(),

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Grains.Queries;
 using Lepton.Model;
@@ -9,9 +10,42 @@ namespace Lepton.Grains.Indexing;
 internal sealed class IndexedLists(
     ListIndex index, IRegionStore store, RegionId self, Func<Message, Task<Reply>> askRegion)
 {
+    /// <summary>Which index of recent jobs suits this order.</summary>
+    /// <param name="byDefault">Without an order, tasks are listed by submit time, and jobs by their end.</param>
+    public static bool IsBySubmit(ListSort? sort, bool byDefault) => sort is null ? byDefault : sort.Key != "ended";
+
     public async Task<JobPage?> Jobs(JobQuery query)
     {
         if (!await index.Refresh()) return null;
+        var hasAll = !JobRows.WantsEnded(query) || IsOfPeer(query.Terms);
+        if (index.Horizon is not { } horizon || hasAll) return JobsHeld(query);
+        if (!IsInOrder(query.Sort, byDefault: false)) return null;
+        if (JobsHeld(query) is not { NextCursor: not null, Items: [.., var last] } page) return null;
+        var time = index.IsBySubmit ? last.SubmittedAt : last.EndedAt ?? (query.Sort is null ? last.SubmittedAt : null);
+        return time > horizon ? page with { TotalIsMinimum = true } : null;
+    }
+
+    public async Task<TaskPage?> Tasks(TaskQuery query, DateTimeOffset now)
+    {
+        if (!await index.Refresh()) return null;
+        var hasAll = query.Job is { } only ? index.Jobs.ContainsKey(only) : !TaskSearch.Wants(query, ended: true);
+        if (index.Horizon is not { } horizon || hasAll || IsOfPeer(query.Terms)) return await TasksHeld(query, now);
+        if (query.Job is not null || !IsInOrder(query.Sort, byDefault: true)) return null;
+        if (await TasksHeld(query, now) is not { NextCursor: not null, Items: [.., var last] } page) return null;
+        var time = index.IsBySubmit ? last.SubmittedAt : last.EndedAt;
+        return time > horizon ? page with { TotalIsMinimum = true } : null;
+    }
+
+    /// <summary>Each minute, other regions ask for the newest work that they may remember.</summary>
+    private static bool IsOfPeer(ImmutableArray<ListTerm> terms) => terms.OrEmpty().Any(term => term.Key == "allowed");
+
+    /// <summary>Whether all that the index lacks comes behind each entry that is newer than its horizon.</summary>
+    private bool IsInOrder(ListSort? sort, bool byDefault) =>
+        sort is null or { IsDescending: true, Key: "submitted" or "ended" }
+        && index.IsBySubmit == IsBySubmit(sort, byDefault);
+
+    private JobPage JobsHeld(JobQuery query)
+    {
         var jobs = index.Jobs.Values.Select(job => job.Facts).Where(job => job.Matches(query)).ToList();
         if (query.Sort is not { } sort) return Newest(jobs, query);
         var page = new SortedPage<JobFacts>(sort, query.Limit, query.Cursor, job => new(job.Item.By(sort), job.Id));
@@ -20,10 +54,9 @@ internal sealed class IndexedLists(
         return new JobPage([.. items.Select(job => job.Item)], next, jobs.Count);
     }
 
-    public async Task<TaskPage?> Tasks(TaskQuery query, DateTimeOffset now)
+    private async Task<TaskPage?> TasksHeld(TaskQuery query, DateTimeOffset now)
     {
         var reader = new TaskPageReader(query, store, self, tasks => askRegion(new AskOverlay(tasks)), now);
-        if (!await index.Refresh()) return null;
         var all = index.Jobs.Values.Where(job => query.Job is not { } only || job.Facts.Item.Job == only);
         if (!reader.LooksAtEveryTask)
         {

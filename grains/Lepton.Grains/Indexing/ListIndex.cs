@@ -12,7 +12,8 @@ namespace Lepton.Grains.Indexing;
 /// <param name="store">The region's store.</param>
 /// <param name="changes">Hears of each write to it.</param>
 /// <param name="mostBytes">The memory that jobs may take, and as much again tasks.</param>
-internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long mostBytes)
+/// <param name="recent">Beside the live jobs, it holds about this first page of the ended ones. Null: all.</param>
+internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long mostBytes, RowList? recent = null)
 {
     private const int BytesOfJob = 700, BytesOfTask = 24, ReadsAtOnce = 256;
 
@@ -20,8 +21,16 @@ internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long most
 
     public Dictionary<JobId, IndexedJob> Jobs { get; } = [];
 
+    /// <summary>The index lacks the ended jobs of this time or before. Null: it lacks none.</summary>
+    public DateTimeOffset? Horizon { get; private set; }
+
+    /// <summary>The horizon is a submit time, and not an end time.</summary>
+    public bool IsBySubmit => recent?.BySubmit == true;
+
     /// <summary>Where tasks have run. Number 0 is nowhere.</summary>
     public IReadOnlyList<(RegionId? Region, NodeId? Node)> Places => _places.Keys;
+
+    private bool Fits => (long)Jobs.Count * BytesOfJob <= mostBytes;
 
     public int PlaceOf(RegionId? region, NodeId? node)
     {
@@ -76,32 +85,63 @@ internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long most
     private async Task<bool> ReadJobs()
     {
         Jobs.Clear();
-        var all = await store.List(new RowList(ChangeLog.Jobs, [], null, false, 1, null), CancellationToken.None);
-        if (all.Total * BytesOfJob > mostBytes) return false;
-        await foreach (var record in store.Scan(new RowScan(ChangeLog.Jobs, false), CancellationToken.None))
+        Horizon = null;
+        if (recent is null)
         {
-            if (record.Value.Row is JobRow row) Jobs[row.Job] = new(JobFacts.Of(row));
+            var all = JobRows.All with { Limit = 1, MostCounted = (mostBytes / BytesOfJob) + 1 };
+            if ((await store.List(all, CancellationToken.None)).Total == all.MostCounted) return false;
         }
 
-        return true;
+        // Live jobs come first, so that one which ends meanwhile is not missed.
+        await foreach (var record in store.Scan(new(ChangeLog.Jobs, recent is not null), CancellationToken.None))
+        {
+            if (record.Value.Row is JobRow row) Jobs[row.Job] = new(JobFacts.Of(row));
+            if (!Fits) return false;
+        }
+
+        if (recent is null) return true;
+        var ended = await store.List(recent with { WithoutTotal = true }, CancellationToken.None);
+        foreach (var row in ended.Records.Select(one => (JobRow)one.Value.Row)) Jobs[row.Job] = new(JobFacts.Of(row));
+        if (ended.Next is { } next) Horizon = new(ListCursor.Parse(next).Ticks, TimeSpan.Zero);
+        return Fits;
+    }
+
+    /// <summary>Forgets old jobs when it holds twice as many ended ones as it should.</summary>
+    private void Trim(int most)
+    {
+        if (Jobs.Count <= 2 * most) return;
+        var ended = Jobs.Values.Select(job => job.Facts.Item).Where(job => job.EndedAt is not null).ToList();
+        if (ended.Count <= 2 * most) return;
+        foreach (var old in ended.OrderByDescending(TimeOf).Skip(most))
+        {
+            if (!(Horizon >= TimeOf(old))) Horizon = TimeOf(old);
+            Jobs.Remove(old.Job);
+        }
+
+        DateTimeOffset? TimeOf(JobItem job) => IsBySubmit ? job.SubmittedAt : job.EndedAt;
     }
 
     private async Task<bool> Follow(Dictionary<JobId, HashSet<int>?> changed)
     {
         // Reads one by one would fall ever further behind a flood of submits.
         var stale = changed.Where(job => job.Value is null || Jobs.GetValueOrDefault(job.Key) is not { Tasks: null });
+        var hasLostJobs = false;
         foreach (var some in stale.Chunk(ReadsAtOnce))
         {
             var rows = await Task.WhenAll(some.Select(job => Read(JobRow.KeyOf(job.Key))));
             foreach (var ((id, indexes), stored) in some.Zip(rows))
             {
+                hasLostJobs |= stored is not JobRow;
                 if (stored is not JobRow row) Jobs.Remove(id);
                 else if (indexes is null || !Jobs.TryGetValue(id, out var known)) Jobs[id] = new(JobFacts.Of(row));
                 else await ReadTasks(known, row, indexes);
             }
         }
 
-        return (long)Jobs.Count * BytesOfJob <= mostBytes;
+        if (recent is null || changed.Count == 0) return Fits;
+        Trim(recent.Limit);
+        var mayHoldAll = hasLostJobs && Horizon is not null && await JobRows.AreFew(store, recent);
+        return mayHoldAll ? await ReadJobs() : Fits;
     }
 
     private async Task ReadTasks(IndexedJob job, JobRow row, HashSet<int> indexes)

@@ -5,13 +5,18 @@ using Lepton.Model;
 
 namespace Lepton.Grains.Indexing;
 
-/// <summary>Holds the index at the eldest silo, which writes all rows of jobs and tasks.</summary>
+/// <summary>
+/// Holds an index at the eldest silo, which writes all rows of jobs and tasks. Those of recent jobs answer most
+/// lists. That of all jobs is built only for a search or an order that needs it.
+/// </summary>
 [AtHome]
 [KeepAlive]
 internal sealed class ListIndexGrain(
     IRegionStore store, RegionSettings settings, IClusterMembershipService members, TimeProvider time)
     : Grain, IListIndexGrain
 {
+    public const long LastSubmitted = 0, LastEnded = 1, Whole = 2;
+
     /// <summary>Jobs and tasks may each take this part of the silo's memory.</summary>
     private const int PartsOfMemory = 20;
 
@@ -23,7 +28,10 @@ internal sealed class ListIndexGrain(
     {
         if (store is not IWriteFeed feed) return Task.CompletedTask;
         feed.Wrote += _changes.Note;
-        var index = new ListIndex(store, _changes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / PartsOfMemory);
+        var bytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / PartsOfMemory;
+        var key = this.GetPrimaryKeyLong();
+        var recent = key == Whole ? null : JobRows.Ended with { BySubmit = key == LastSubmitted };
+        var index = new ListIndex(store, _changes, bytes, recent);
         _lists = new(index, store, settings.Region, new LivePicture(GrainFactory, settings.Region.Value).Ask);
         return Task.CompletedTask;
     }

@@ -11,18 +11,15 @@ internal sealed class JobPageReader(IRegionStore store, JobQuery query)
 {
     private const int RowsAtATime = 500;
 
-    /// <summary>
-    /// Beside jobs, keys that are held for jobs of other regions lie under their prefix: they are no jobs, and in no
-    /// list.
-    /// </summary>
-    private static readonly string[] s_phases = Enum.GetNames<JobPhase>();
-
     public async Task<JobPage> Read()
     {
         if (query.Sort is { } sort) return await ReadSorted(sort);
         if (!query.Labels.IsEmpty || !query.Terms.IsDefaultOrEmpty) return await ReadMatching();
         var page = await List(query.Cursor, query.Limit);
-        return new JobPage([.. page.Records.Select(r => Item((JobRow)r.Value.Row))], page.Next, page.Total);
+        return new JobPage([.. page.Records.Select(r => Item((JobRow)r.Value.Row))], page.Next, page.Total)
+        {
+            TotalIsMinimum = page.Total == JobRows.Of(query).MostCounted,
+        };
     }
 
     /// <summary>Counts all that match. The first page is found on the way, a later one by a second walk.</summary>
@@ -78,18 +75,8 @@ internal sealed class JobPageReader(IRegionStore store, JobQuery query)
         return new JobPage([.. items], next, sorted.Total);
     }
 
-    private ValueTask<RowPage> List(string? after, int limit, bool withoutTotal = false)
-    {
-        var phases = query.Phases.IsDefaultOrEmpty ? s_phases : [.. query.Phases.Select(p => p.ToString())];
-        return store.List(
-            new RowList($"job/{query.IdPrefix}", phases, query.Name, query.LiveOnly, limit, after)
-            {
-                Tenant = query.Team?.Value,
-                Queue = query.Queue,
-                WithoutTotal = withoutTotal,
-            },
-            CancellationToken.None);
-    }
+    private ValueTask<RowPage> List(string? after, int limit, bool withoutTotal = false) => store.List(
+        JobRows.Of(query) with { Limit = limit, After = after, WithoutTotal = withoutTotal }, CancellationToken.None);
 
     private bool Matches(StoredRecord record) => record.Value.Row is JobRow job && JobFacts.Of(job).Matches(query);
 

@@ -20,7 +20,8 @@ public sealed class QueryGrain(IRegionStore store, RegionSettings settings, Time
     {
         query = query with { Limit = Limit(query.Limit) };
         var readsEachJob = query.Sort is not null || !query.Labels.IsEmpty || !query.Terms.IsDefaultOrEmpty;
-        return (readsEachJob && query.Apart is null ? await Indexed(index => index.Jobs(query)) : null)
+        var (recent, mayUseIndex) = (Recent(query.Sort, byDefault: false), readsEachJob && query.Apart is null);
+        return (mayUseIndex ? await Indexed(recent, JobRows.Of(query), index => index.Jobs(query)) : null)
             ?? await new JobPageReader(JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store, query)
                 .Read();
     }
@@ -38,37 +39,60 @@ public sealed class QueryGrain(IRegionStore store, RegionSettings settings, Time
             if ((await rows.Read(JobRow.KeyOf(only), CancellationToken.None))?.Value.Row is JobRow job)
             {
                 var isLong = job.Spec.TaskCount > FewTasks && reader.LooksAtEveryTask;
-                if (isLong && mayUseIndex && await Indexed(index => index.Tasks(query)) is { } page) return page;
+                var page = isLong && mayUseIndex ? await Ask(ListIndexGrain.LastSubmitted, Search) : null;
+                if (page is not null) return page;
                 reader.Meet(job);
             }
         }
         else
         {
-            if (mayUseIndex && await Indexed(index => index.Tasks(query)) is { } page) return page;
+            var jobs = JobRows.Of(query);
+            var (recent, read) = (Recent(query.Sort, byDefault: true), reader.LooksAtEveryTask ? null : jobs);
+            if (mayUseIndex && await Indexed(recent, read, Search) is { } page) return page;
 
-            // In the order of keys, which nothing changes: a job that ends meanwhile is neither missed nor met twice.
-            await foreach (var record in rows.Scan(new RowScan("job/", false), CancellationToken.None))
+            // One page is of one moment, and a scan is in the order of keys, which nothing changes. So a job that ends
+            // meanwhile is neither missed nor met twice.
+            var onlyLive = !TaskSearch.Wants(query, ended: true);
+            var few = onlyLive || query.Apart is not null
+                ? null
+                : await rows.List(jobs with { WithoutTotal = true }, CancellationToken.None);
+            var records = few is { Next: null }
+                ? few.Records.ToAsyncEnumerable()
+                : rows.Scan(new RowScan("job/", onlyLive), CancellationToken.None);
+            await foreach (var record in records)
             {
                 if (record.Value.Row is JobRow met) reader.Meet(met);
             }
         }
 
         return await reader.Read();
+
+        Task<TaskPage?> Search(IListIndexGrain index) => index.Tasks(query);
     }
 
+    /// <summary>Null leaves the list to the store.</summary>
+    /// <param name="jobs">All that the store would read. If they are few, that is quicker than to index all.</param>
+    private async Task<T?> Indexed<T>(long recent, RowList? jobs, Func<IListIndexGrain, Task<T?>> ask)
+        where T : class =>
+        await Ask(recent, ask)
+        ?? (jobs is not null && await JobRows.AreFew(store, jobs) ? null : await Ask(ListIndexGrain.Whole, ask));
+
     /// <summary>The store still answers while the silo of the index is being replaced.</summary>
-    private async Task<T?> Indexed<T>(Func<IListIndexGrain, Task<T?>> ask)
+    private async Task<T?> Ask<T>(long index, Func<IListIndexGrain, Task<T?>> ask)
         where T : class
     {
         try
         {
-            return await ask(GrainFactory.GetGrain<IListIndexGrain>(0));
+            return await ask(GrainFactory.GetGrain<IListIndexGrain>(index));
         }
         catch (OrleansException)
         {
             return null;
         }
     }
+
+    private static long Recent(ListSort? sort, bool byDefault) =>
+        IndexedLists.IsBySubmit(sort, byDefault) ? ListIndexGrain.LastSubmitted : ListIndexGrain.LastEnded;
 
     private static int Limit(int asked) => Math.Clamp(asked, 1, LongestPage);
 }

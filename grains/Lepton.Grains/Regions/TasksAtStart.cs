@@ -19,9 +19,10 @@ internal sealed class TasksAtStart(IRegionStore store, int recent = 10_000)
     public async Task<List<TaskRow>> Read(IReadOnlySet<JobId> unfinished, CancellationToken cancel)
     {
         var succeeded = new RowList(All.Prefix, [nameof(TaskPhase.Succeeded)], null, false, recent, null);
-        var total = (await store.List(succeeded with { Phases = [], Limit = 1 }, cancel)).Total;
+        var few = recent + ((long)unfinished.Count * RowsPerQuery);
+        var some = await store.List(succeeded with { Phases = [], Limit = 1, MostCounted = few + 1 }, cancel);
         var tasks = new List<TaskRow>();
-        if (total <= recent + ((long)unfinished.Count * RowsPerQuery))
+        if (some.Total <= few)
         {
             await foreach (var record in store.Scan(All, cancel)) tasks.Add((TaskRow)record.Value.Row);
             return tasks;

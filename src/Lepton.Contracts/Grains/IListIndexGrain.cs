@@ -2,7 +2,7 @@ using Orleans;
 
 namespace Lepton.Contracts;
 
-/// <summary>Answers lists from the region's index; null: the caller has to read the store. Key 0.</summary>
+/// <summary>Answers lists from an index, or gives null. The key says which jobs it holds.</summary>
 internal interface IListIndexGrain : IGrainWithIntegerKey
 {
     Task<JobPage?> Jobs(JobQuery query);

@@ -132,7 +132,11 @@ public sealed record TaskItem(
 public sealed record TaskPage(
     [property: Id(0)] ImmutableArray<TaskItem> Items,
     [property: Id(1)] string? NextCursor,
-    [property: Id(2)] long Total);
+    [property: Id(2)] long Total)
+{
+    /// <summary>Older jobs were not counted.</summary>
+    [Id(2340)] internal bool TotalIsMinimum { get; init; }
+}
 
 /// <summary>Which jobs to list, newest first.</summary>
 [GenerateSerializer, Immutable, Alias("JobQuery")]
@@ -213,4 +217,8 @@ public sealed record JobItem(
 }
 
 [GenerateSerializer, Immutable, Alias("JobPage")]
-public sealed record JobPage([property: Id(0)] ImmutableArray<JobItem> Items, [property: Id(1)] string? NextCursor, [property: Id(2)] long Total);
+public sealed record JobPage([property: Id(0)] ImmutableArray<JobItem> Items, [property: Id(1)] string? NextCursor, [property: Id(2)] long Total)
+{
+    /// <summary>Older jobs were not counted.</summary>
+    [Id(2340)] internal bool TotalIsMinimum { get; init; }
+}

@@ -80,6 +80,14 @@ public sealed record RowList(
     /// himself.
     /// </summary>
     public bool WithoutTotal { get; init; }
+
+    /// <summary>The total is at most this number, so that counting does not grow with the store.</summary>
+    public long MostCounted { get; init; } = long.MaxValue;
+
+    /// <summary>
+    /// Orders <c>job/</c> by submit time. A job that was stored under an earlier schema stands at its end time instead.
+    /// </summary>
+    internal bool BySubmit { get; init; }
 }
 
 /// <summary>A page of records, newest first.</summary>

@@ -61,6 +61,7 @@ internal sealed class JobListTopic(
             Items = [.. page.Items.Select(j => WireMap.Of(j).With(lives.GetValueOrDefault(j.Job)))],
             NextCursor = page.NextCursor,
             Total = page.Total,
+            TotalIsMinimum = page.TotalIsMinimum ? true : null,
             Truncated = page.Items.Length < page.Total,
         };
     }

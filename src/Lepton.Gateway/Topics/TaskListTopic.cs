@@ -109,6 +109,7 @@ internal sealed class TaskListTopic(
             Items = [.. items],
             NextCursor = page.NextCursor,
             Total = page.Total,
+            TotalIsMinimum = page.TotalIsMinimum ? true : null,
             Truncated = page.Items.Length < page.Total,
         };
     }

@@ -58,15 +58,19 @@ public sealed class MemoryRegionStore : IRegionStore, IWriteFeed
         var after = list.After is null ? (ListCursor?)null : ListCursor.Parse(list.After);
         var all = Matching(list.Prefix, r => Matches(list, r.Value.Row.Index));
         var rest = all
-            .Where(r => after is not { } cursor || IsAfter(cursor, r))
-            .OrderByDescending(r => r.Value.Row.Index.Time.UtcTicks)
+            .Where(r => after is not { } cursor || IsAfter(cursor, PlaceOf(r)))
+            .OrderByDescending(r => PlaceOf(r).Ticks)
             .ThenBy(r => r.Key, StringComparer.Ordinal)
             .Take(list.Limit + 1)
             .ToList();
-        var total = list.WithoutTotal ? 0 : all.Count;
+        var total = list.WithoutTotal ? 0 : Math.Min(all.Count, list.MostCounted);
         if (rest.Count <= list.Limit) return ValueTask.FromResult(new RowPage(rest, null, total));
         rest.RemoveAt(list.Limit);
-        return ValueTask.FromResult(new RowPage(rest, ListCursor.Of(rest[^1]).ToString(), total));
+        return ValueTask.FromResult(new RowPage(rest, PlaceOf(rest[^1]).ToString(), total));
+
+        ListCursor PlaceOf(StoredRecord record) => list.BySubmit && record.Value.Row is JobRow job
+            ? new(job.SubmittedAt.UtcTicks, record.Key)
+            : ListCursor.Of(record);
     }
 
     public async IAsyncEnumerable<OwingRow> ScanOwing(long after, [EnumeratorCancellation] CancellationToken cancel)
@@ -104,11 +108,8 @@ public sealed class MemoryRegionStore : IRegionStore, IWriteFeed
         && (!list.LiveOnly || index.Live)
         && (list.Before is not { } before || index.Time < before);
 
-    private static bool IsAfter(ListCursor cursor, StoredRecord record)
-    {
-        var ticks = record.Value.Row.Index.Time.UtcTicks;
-        return ticks < cursor.Ticks || (ticks == cursor.Ticks && string.CompareOrdinal(record.Key, cursor.Key) > 0);
-    }
+    private static bool IsAfter(ListCursor cursor, ListCursor row) =>
+        row.Ticks < cursor.Ticks || (row.Ticks == cursor.Ticks && string.CompareOrdinal(row.Key, cursor.Key) > 0);
 
     /// <summary>A copy taken under the lock, so that callers enumerate without holding it.</summary>
     private List<StoredRecord> Matching(string prefix, Func<StoredRecord, bool> wanted)

@@ -24,7 +24,10 @@ internal sealed class StoredRows(StoredMachineCodec codec, string store)
                 nameof(write));
         }
 
-        return new EncodedRow(write.Key, write.ExpectedETag, write.Value.Row.Index, !write.Value.Owed.IsDefaultOrEmpty, bytes);
+        return new EncodedRow(write.Key, write.ExpectedETag, write.Value.Row.Index, !write.Value.Owed.IsDefaultOrEmpty, bytes)
+        {
+            Submitted = (write.Value.Row as JobRow)?.SubmittedAt.UtcTicks ?? 0,
+        };
     }
 
     /// <exception cref="StoreUnavailableException">Its bytes are damaged, or of a newer version.</exception>
@@ -39,6 +42,12 @@ internal sealed class StoredRows(StoredMachineCodec codec, string store)
             throw new StoreUnavailableException($"Row '{raw.Key}' of the store '{store}' cannot be read. {e.Message}", false, e);
         }
     }
+
+    /// <param name="rows">One more than the limit, if there is a further page.</param>
+    public RowPage Page(List<RawRow> rows, int limit, long total) => new(
+        [.. rows.Take(limit).Select(Decode)],
+        rows.Count > limit ? new ListCursor(rows[limit - 1].Time, rows[limit - 1].Key).ToString() : null,
+        total);
 
     /// <summary>As PostgreSQL takes text: without what is no character, and without the character zero.</summary>
     public static string Text(string text)

@@ -21,7 +21,11 @@ internal static class PastWork
         await using var closing = (IAsyncDisposable)store;
         var job = (JobRow)(await store.Scan(new("job/", false), cancel).SingleAsync(cancel)).Value.Row;
         var tasks = await store.Scan(new("task/", false), cancel).Select(r => (TaskRow)r.Value.Row).ToListAsync(cancel);
-        await Parallel.ForAsync(0, copies, cancel, async (number, stop) =>
+        var together = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = Math.Max(2, 2_000 / tasks.Count), CancellationToken = cancel,
+        };
+        await Parallel.ForAsync(0, copies, together, async (number, stop) =>
         {
             var random = new Random(number);
             var at = job.SubmittedAt - TimeSpan.FromHours(24 - (22.0 * number / copies));

@@ -59,6 +59,62 @@ public sealed class IndexedListsTests
         Assert.True(hits > 5_000, $"Only {hits} tasks were compared.");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_index_of_recent_jobs_gives_the_page_of_a_scan_or_none(bool bySubmit)
+    {
+        var changes = new ChangeLog();
+        ((IWriteFeed)_store).Wrote = changes.Note;
+        var index = new ListIndex(_store, changes, 1 << 20, JobRows.Ended with { Limit = 5, BySubmit = bySubmit });
+        var (lists, proven, refused) = (new IndexedLists(index, _store, s_east, Region), 0, 0);
+        for (var round = 0; round < 300; round++)
+        {
+            var job = await PutJob(round % 40, s_noon.AddSeconds(round / 2));
+            if (round % 9 == 0) await Write(job.Key, null);
+            var sort = Any(null, null, new ListSort(Any("submitted", "ended", "name"), null, Any(true, true, false)));
+            var tasks = new TaskQuery { Terms = Terms(TaskQuery.TermKeys), Sort = sort, Limit = _random.Next(1, 30) };
+            var jobs = new JobQuery { Terms = Terms(JobQuery.TermKeys), Sort = sort, Limit = _random.Next(1, 5) };
+
+            if (await lists.Tasks(tasks, s_now) is { } page)
+            {
+                var all = await Scan(tasks);
+                Assert.Equal(all.Items.Select(item => item.Task), page.Items.Select(item => item.Task));
+                Assert.Equal(all.NextCursor, page.NextCursor);
+                Assert.InRange(page.Total, page.TotalIsMinimum ? page.Items.Length + 1 : all.Total, all.Total);
+                proven += page.TotalIsMinimum ? 1 : 0;
+            }
+
+            if (await lists.Jobs(jobs) is { } some)
+            {
+                var all = await new JobPageReader(_store, jobs).Read();
+                Assert.Equal(all.Items.ToArray(), some.Items.ToArray());
+                proven += some.TotalIsMinimum ? 1 : 0;
+                Assert.InRange(some.Total, some.TotalIsMinimum ? some.Items.Length + 1 : all.Total, all.Total);
+            }
+            else refused++;
+
+            Assert.InRange(index.Jobs.Values.Count(held => held.Facts.Item.EndedAt is not null), 0, 10);
+        }
+
+        Assert.True(proven > 30 && refused > 30, $"{proven} pages were proven, and {refused} refused.");
+    }
+
+    [Fact]
+    public async Task Totals_are_exact_again_when_the_old_jobs_are_deleted()
+    {
+        var changes = new ChangeLog();
+        ((IWriteFeed)_store).Wrote = changes.Note;
+        var index = new ListIndex(_store, changes, 1 << 20, JobRows.Ended with { Limit = 3 });
+        var lists = new IndexedLists(index, _store, s_east, Region);
+        for (var i = 0; i < 5; i++) await PutJob(i, s_noon.AddMinutes(i), hasEnded: true);
+        Assert.True((await lists.Jobs(new() { Limit = 1 }))!.TotalIsMinimum);
+
+        for (var i = 0; i < 3; i++) await Write(JobRow.KeyOf(IdOf(i)), null);
+
+        Assert.True(await lists.Jobs(new() { Limit = 1 }) is { Total: 2, TotalIsMinimum: false });
+    }
+
     [Fact]
     public async Task Rows_are_read_again_only_when_they_were_written()
     {
@@ -169,9 +225,10 @@ public sealed class IndexedListsTests
         else await PutTask(job, _random.Next(job.Spec.TaskCount));
     }
 
-    private async Task<JobRow> PutJob(int number)
+    private Task<JobRow> PutJob(int number, DateTimeOffset? at = null) => PutJob(number, at, Any(true, false));
+
+    private async Task<JobRow> PutJob(int number, DateTimeOffset? at, bool hasEnded)
     {
-        var hasEnded = Any(true, false);
         var job = new JobRow
         {
             Job = IdOf(number),
@@ -181,9 +238,9 @@ public sealed class IndexedListsTests
                 Groups = [Group("g0", 0, 3), Group("g1", 3, number + 1)],
             },
             BodyHash = "hash",
-            SubmittedAt = s_noon.AddSeconds(-_random.Next(5)),
+            SubmittedAt = (at ?? s_noon).AddSeconds(-_random.Next(5)),
             Phase = hasEnded ? JobPhase.Failed : JobPhase.Active,
-            EndedAt = hasEnded ? s_now : null,
+            EndedAt = hasEnded ? at ?? s_now : null,
         };
         for (var i = 0; i < job.Spec.TaskCount; i++)
         {
@@ -205,6 +262,7 @@ public sealed class IndexedListsTests
     {
         var (id, node) = (new TaskId(job.Job, index), new NodeId(Any(s_east, s_west), $"n{_random.Next(4)}"));
         var (began, ended) = (s_noon.AddSeconds(_random.Next(9)), s_noon.AddSeconds(_random.Next(9, 20)));
+        if (job.EndedAt < ended) ended = job.EndedAt.Value;
         var isLive = phase is null && job.EndedAt is null && Any(true, false);
         var end = isLive ? null : AttemptEnd.Bare(AttemptEndCause.Completed, "", ended) with { StartedAt = began };
         _running.Remove(id);

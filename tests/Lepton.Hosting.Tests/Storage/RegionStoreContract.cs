@@ -183,6 +183,7 @@ public abstract class RegionStoreContract
             var list = new RowList(prefix, [], null, false, 10, cursor);
             var page = await Store.List(list, Cancel);
             Assert.Equal(25, page.Total);
+            Assert.Equal(12, (await Store.List(list with { MostCounted = 12 }, Cancel)).Total);
             var uncounted = await Store.List(list with { WithoutTotal = true }, Cancel);
             Assert.Equal((0, page.Next), (uncounted.Total, uncounted.Next));
             seen.AddRange(page.Records.Select(r => r.Key));
@@ -194,6 +195,37 @@ public abstract class RegionStoreContract
         var expected = Enumerable.Range(0, 25).OrderByDescending(i => i / 2).ThenBy(i => i).Select(i => Some.TaskKey(i));
         Assert.Equal(expected, seen);
         Assert.Equal(3, pages);
+    }
+
+    [Fact]
+    public async Task Finds_jobs_by_submit_time_name_team_and_phase()
+    {
+        // The later a job was submitted, the sooner it has ended.
+        var jobs = Enumerable.Range(0, 6).Select(i => new JobRow
+        {
+            Job = Some.Job($"j{i}"),
+            Spec = new() { Kind = "Job", Name = $"n{i % 2}", Queue = "q", Tenant = new($"t{i % 3}"), Groups = [] },
+            BodyHash = "",
+            SubmittedAt = Some.Noon.AddMinutes(i),
+            EndedAt = Some.Noon.AddHours(9 - i),
+            Phase = i < 4 ? JobPhase.Succeeded : JobPhase.Failed,
+        }).ToList();
+        await Store.Write([.. jobs.Skip(1).Select(job => new RowWrite(job.Key, 0, new(job, [])))], Cancel);
+        await Store.Write([new(jobs[0].Key, 0, new(jobs[0], []))], Cancel);
+        var all = new RowList("job/", ["Failed", "Succeeded"], null, false, 2, null);
+
+        Assert.Equal("012345", await Numbers(all));
+        Assert.Equal("543210", await Numbers(all with { BySubmit = true }));
+        Assert.Equal("135", await Numbers(all with { Name = "n1" }));
+        Assert.Equal("14", await Numbers(all with { Tenant = "t1" }));
+        Assert.Equal("45", await Numbers(all with { Phases = ["Failed"] }));
+
+        async Task<string> Numbers(RowList list)
+        {
+            var page = await Store.List(list, Cancel);
+            return string.Concat(page.Records.Select(record => record.Key[^1]))
+                + (page.Next is null ? "" : await Numbers(list with { After = page.Next }));
+        }
     }
 
     [Fact]

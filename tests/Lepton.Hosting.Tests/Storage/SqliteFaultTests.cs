@@ -90,6 +90,8 @@ public sealed class SqliteFaultTests : IDisposable
             await store.Write([Some.New(Some.Task(0, owes: true)), Some.New(Some.Task(1))], Cancel);
         }
 
+        foreach (var by in (string[])["submit", "name", "team", "phase"]) Raw($"DROP INDEX jobs_by_{by}");
+        Raw("ALTER TABLE rows DROP COLUMN submitted");
         Raw("DROP INDEX rows_owing; CREATE INDEX rows_owing ON rows(key) WHERE owes = 1; PRAGMA user_version = 1");
 
         await using var again = Open(Db);

@@ -60,17 +60,23 @@ internal sealed class PostgresReader(PostgresDatabase database, PostgresSql sql)
         if (list.Phases.Count > 0) filter += $" AND phase = ANY ({Add(list.Phases.ToArray())})";
         if (list.Since is { } since) filter += $" AND time >= {Add(since.UtcTicks)}";
         if (list.Before is { } before) filter += $" AND time < {Add(before.UtcTicks)}";
-        var behind = after is { } cursor ? $" AND time <= {Add(cursor.Ticks)} AND (time < {Add(cursor.Ticks)} OR key > {Add(cursor.Key)})" : "";
-        var total = list.WithoutTotal ? "SELECT 0::bigint AS rows" : $"SELECT count(*) AS rows FROM {_rows} WHERE {filter}";
+        var time = list.BySubmit ? "submitted" : "time";
+        var behind = after is { } cursor
+            ? $" AND {time} <= {Add(cursor.Ticks)} AND ({time} < {Add(cursor.Ticks)} OR key > {Add(cursor.Key)})"
+            : "";
+        var total = list.WithoutTotal
+            ? "SELECT 0::bigint AS rows"
+            : $"SELECT count(*) AS rows FROM (SELECT FROM {_rows} WHERE {filter} LIMIT {Add(list.MostCounted)}) AS met";
         var found = await Ask(
             $"""
-            WITH page AS (SELECT key, time FROM {_rows} WHERE {filter}{behind} ORDER BY time DESC, key LIMIT {Add(limit)})
-            SELECT r.key, r.etag, r.value, total.rows
+            WITH page AS (
+                SELECT key, {time} AS time FROM {_rows} WHERE {filter}{behind} ORDER BY 2 DESC, key LIMIT {Add(limit)})
+            SELECT r.key, r.etag, r.value, total.rows, page.time
             FROM ({total}) AS total
             LEFT JOIN (page JOIN {_rows} AS r ON r.key = page.key) ON true ORDER BY page.time DESC, page.key
             """,
             values,
-            r => (Row: r.IsDBNull(0) ? (RawRow?)null : Raw(r), Total: r.GetInt64(3)),
+            r => (Row: r.IsDBNull(0) ? (RawRow?)null : Raw(r) with { Time = r.GetInt64(4) }, Total: r.GetInt64(3)),
             cancel).ConfigureAwait(false);
         return ([.. found.Where(f => f.Row is not null).Select(f => f.Row!.Value)], found[0].Total);
 

@@ -112,8 +112,7 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IWriteFee
         RowChecks.List(list);
         var after = list.After is null ? (ListCursor?)null : ListCursor.Parse(list.After);
         var (rows, total) = await _reader.List(list, list.Limit + 1, after, cancel).ConfigureAwait(false);
-        var records = rows.Take(list.Limit).Select(_rows.Decode).ToList();
-        return new RowPage(records, rows.Count > list.Limit ? ListCursor.Of(records[^1]).ToString() : null, total);
+        return _rows.Page(rows, list.Limit, total);
     }
 
     /// <remarks>Up to where no silo has anything under way: what was given an ETag and is not written yet is met next time.</remarks>

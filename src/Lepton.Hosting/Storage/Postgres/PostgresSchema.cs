@@ -8,14 +8,14 @@ namespace Lepton.Hosting;
 internal static class PostgresSchema
 {
     /// <summary>The schema this version writes. A higher one is left alone.</summary>
-    public const int Version = 4;
+    public const int Version = 5;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// Schema 1, from which a new store is migrated like any other.
     /// Keys are compared byte by byte, as in SQLite. <c>writers</c>: who may write, and the last group of each that
-    /// counted. <c>write_rows</c>: a batch of several rows, all or none of it.
+    /// counted.
     /// </summary>
     private const string Create =
         """
@@ -43,42 +43,6 @@ internal static class PostgresSchema
             began_at   timestamptz NOT NULL DEFAULT now());
         CREATE TABLE {0}.meta(name text NOT NULL PRIMARY KEY, value text NOT NULL);
         INSERT INTO {0}.meta(name, value) VALUES ('schema', '1'), ('store', gen_random_uuid()::text);
-        CREATE FUNCTION {0}.write_rows(
-            keys text[], expected bigint[], lives boolean[], phases text[], tenants text[], queues text[],
-            names text[], times bigint[], owing boolean[], kinds text[], contents bytea[]) RETURNS bigint[]
-        LANGUAGE plpgsql AS $f$
-        DECLARE
-            made bigint[] := ARRAY[]::bigint[];
-            one bigint;
-            w record;
-        BEGIN
-            FOR w IN SELECT * FROM unnest(
-                keys, expected, lives, phases, tenants, queues, names, times, owing, kinds, contents)
-                WITH ORDINALITY AS w(key, expected, live, phase, tenant, queue, name, time, owes, kind, value, n)
-                ORDER BY n
-            LOOP
-                one := NULL;
-                IF w.value IS NULL AND w.expected = 0 THEN
-                    SELECT 0 INTO one WHERE NOT EXISTS (SELECT FROM {0}.rows r WHERE r.key = w.key);
-                ELSIF w.value IS NULL THEN
-                    DELETE FROM {0}.rows r WHERE r.key = w.key AND r.etag = w.expected RETURNING 0 INTO one;
-                ELSIF w.expected = 0 THEN
-                    INSERT INTO {0}.rows VALUES (
-                        w.key, nextval('{0}.etags'), w.live, w.phase, w.tenant, w.queue, w.name, w.time, w.owes,
-                        w.kind, w.value)
-                    ON CONFLICT DO NOTHING RETURNING etag INTO one;
-                ELSE
-                    UPDATE {0}.rows r SET etag = nextval('{0}.etags'), live = w.live, phase = w.phase,
-                        tenant = w.tenant, queue = w.queue, name = w.name, time = w.time, owes = w.owes,
-                        value = w.value
-                    WHERE r.key = w.key AND r.etag = w.expected RETURNING r.etag INTO one;
-                END IF;
-                IF one IS NULL THEN RAISE EXCEPTION 'overtaken' USING ERRCODE = 'LP001'; END IF;
-                made := made || one;
-            END LOOP;
-            RETURN made;
-        EXCEPTION WHEN SQLSTATE 'LP001' THEN RETURN NULL;
-        END $f$;
         """;
 
     /// <summary>
@@ -93,13 +57,54 @@ internal static class PostgresSchema
         UPDATE {0}.meta SET value = '2' WHERE name = 'schema';
         """;
 
-    /// <summary>Later schemas add members to rows too, and shut older silos out in the same way.</summary>
-    private const string From2To4 =
+    /// <summary>
+    /// Later schemas shut older silos out in the same way. <c>write_rows</c> writes a batch, all or none of it.
+    /// </summary>
+    private const string From2To5 =
         """
         ALTER TABLE {0}.writers DROP CONSTRAINT writers_schema;
         UPDATE {0}.writers SET epoch = 0;
-        ALTER TABLE {0}.writers ADD CONSTRAINT writers_schema CHECK (epoch = 0 OR schema = 4);
-        UPDATE {0}.meta SET value = '4' WHERE name = 'schema';
+        ALTER TABLE {0}.writers ADD CONSTRAINT writers_schema CHECK (epoch = 0 OR schema = 5);
+        UPDATE {0}.meta SET value = '5' WHERE name = 'schema';
+        DROP FUNCTION IF EXISTS {0}.write_rows;
+        CREATE FUNCTION {0}.write_rows(
+            keys text[], expected bigint[], lives boolean[], phases text[], tenants text[], queues text[],
+            names text[], times bigint[], owing boolean[], kinds text[], contents bytea[], submits bigint[])
+        RETURNS bigint[]
+        LANGUAGE plpgsql AS $f$
+        DECLARE
+            made bigint[] := ARRAY[]::bigint[];
+            one bigint;
+            w record;
+        BEGIN
+            FOR w IN SELECT * FROM unnest(
+                keys, expected, lives, phases, tenants, queues, names, times, owing, kinds, contents, submits)
+                WITH ORDINALITY
+                AS w(key, expected, live, phase, tenant, queue, name, time, owes, kind, value, submitted, n)
+                ORDER BY n
+            LOOP
+                one := NULL;
+                IF w.value IS NULL AND w.expected = 0 THEN
+                    SELECT 0 INTO one WHERE NOT EXISTS (SELECT FROM {0}.rows r WHERE r.key = w.key);
+                ELSIF w.value IS NULL THEN
+                    DELETE FROM {0}.rows r WHERE r.key = w.key AND r.etag = w.expected RETURNING 0 INTO one;
+                ELSIF w.expected = 0 THEN
+                    INSERT INTO {0}.rows VALUES (
+                        w.key, nextval('{0}.etags'), w.live, w.phase, w.tenant, w.queue, w.name, w.time, w.owes,
+                        w.kind, w.value, w.submitted)
+                    ON CONFLICT DO NOTHING RETURNING etag INTO one;
+                ELSE
+                    UPDATE {0}.rows r SET etag = nextval('{0}.etags'), live = w.live, phase = w.phase,
+                        tenant = w.tenant, queue = w.queue, name = w.name, time = w.time, owes = w.owes,
+                        value = w.value, submitted = w.submitted
+                    WHERE r.key = w.key AND r.etag = w.expected RETURNING r.etag INTO one;
+                END IF;
+                IF one IS NULL THEN RAISE EXCEPTION 'overtaken' USING ERRCODE = 'LP001'; END IF;
+                made := made || one;
+            END LOOP;
+            RETURN made;
+        EXCEPTION WHEN SQLSTATE 'LP001' THEN RETURN NULL;
+        END $f$;
         """;
 
     /// <summary>Waits for a server that is just starting, as it does with the machine of a silo.</summary>
@@ -145,12 +150,18 @@ internal static class PostgresSchema
         }
 
         if (version == 1) await Run(From1To2.Replace("{0}", database.Schema, StringComparison.Ordinal));
-        if (version < Version) await Run(From2To4.Replace("{0}", database.Schema, StringComparison.Ordinal));
+        if (version < Version)
+        {
+            await Run(From2To5.Replace("{0}", database.Schema, StringComparison.Ordinal));
+            await Run(JobIndexes.Add.Replace("{0}", $"{database.Schema}.rows", StringComparison.Ordinal));
+        }
+
         await transaction.CommitAsync(cancel).ConfigureAwait(false);
 
         async Task Run(string sql)
         {
-            await using var command = new NpgsqlCommand(sql, connection, transaction);
+            // A migration takes as long as the store is large.
+            await using var command = new NpgsqlCommand(sql, connection, transaction) { CommandTimeout = 0 };
             await command.ExecuteNonQueryAsync(cancel).ConfigureAwait(false);
         }
 

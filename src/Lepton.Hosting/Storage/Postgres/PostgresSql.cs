@@ -9,19 +9,20 @@ internal sealed class PostgresSql(string schema)
 {
     private readonly string _insert =
         $"""
-        INSERT INTO {schema}.rows(key, etag, live, phase, tenant, queue, name, time, owes, kind, value)
-        VALUES ($1, nextval('{schema}.etags'), $2, $3, $4, $5, $6, $7, $8, $9, $10)
+        INSERT INTO {schema}.rows(key, etag, live, phase, tenant, queue, name, time, owes, kind, value, submitted)
+        VALUES ($1, nextval('{schema}.etags'), $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
         ON CONFLICT (key) DO NOTHING RETURNING etag
         """;
 
     private readonly string _update =
         $"""
         UPDATE {schema}.rows SET etag = nextval('{schema}.etags'), live = $2, phase = $3, tenant = $4, queue = $5,
-            name = $6, time = $7, owes = $8, value = $9
-        WHERE key = $1 AND etag = $10 RETURNING etag
+            name = $6, time = $7, owes = $8, value = $9, submitted = $10
+        WHERE key = $1 AND etag = $11 RETURNING etag
         """;
 
-    private readonly string _several = $"SELECT {schema}.write_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
+    private readonly string _several =
+        $"SELECT {schema}.write_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)";
 
     private readonly string _delete = $"DELETE FROM {schema}.rows WHERE key = $1 AND etag = $2 RETURNING 0::bigint";
 
@@ -100,6 +101,7 @@ internal sealed class PostgresSql(string schema)
         };
         if (row.ExpectedETag == 0) command.Parameters.Add(Value(KeyRange.KindOf(row.Key)));
         command.Parameters.Add(Value(row.Bytes));
+        command.Parameters.Add(Value(row.Submitted));
         if (row.ExpectedETag != 0) command.Parameters.Add(Value(row.ExpectedETag));
         return command;
     }
@@ -125,6 +127,7 @@ internal sealed class PostgresSql(string schema)
             Each(rows, r => StoredRows.Text(r.Index?.Queue ?? "")), Each(rows, r => StoredRows.Text(r.Index?.Name ?? "")),
             Each(rows, r => r.Index?.Time.UtcTicks ?? 0), Each(rows, r => r.Owes), Each(rows, r => KeyRange.KindOf(r.Key)),
             new NpgsqlParameter<byte[]?[]> { TypedValue = [.. rows.Select(r => r.Bytes)], NpgsqlDbType = NpgsqlDbType.Array | NpgsqlDbType.Bytea },
+            Each(rows, r => r.Submitted),
         },
     };
 

@@ -4,7 +4,11 @@ using Microsoft.Data.Sqlite;
 namespace Lepton.Hosting;
 
 /// <summary>A row as it lies on the disk.</summary>
-internal readonly record struct RawRow(string Key, long ETag, byte[] Bytes);
+internal readonly record struct RawRow(string Key, long ETag, byte[] Bytes)
+{
+    /// <summary>In a list, the ticks that it is ordered by.</summary>
+    public long Time { get; init; }
+}
 
 /// <summary>A read connection with its statements prepared. Used by one caller at a time.</summary>
 internal sealed class ReadStatements(SqliteConnection db) : IDisposable
@@ -49,12 +53,17 @@ internal sealed class ReadStatements(SqliteConnection db) : IDisposable
         // One kind by time goes over the index; a part of a kind (the tasks of one job) is found by key.
         var from = range.IsWholeKind ? "rows INDEXED BY rows_list WHERE kind = $kind" : "rows NOT INDEXED WHERE key >= $from AND key < $to";
         List<(string Name, object Value)> values = range.IsWholeKind ? [("$kind", range.Kind!)] : [("$from", range.From), ("$to", range.To)];
+        if (JobIndexes.For(list) is { } index) (from, values) = ($"rows INDEXED BY {index} WHERE kind = 'job'", []);
         var filter = Filter(values, list);
-        var total = list.WithoutTotal ? 0 : (long)Prepare($"SELECT count(*) FROM {from}{filter}", values).ExecuteScalar()!;
+        var count = $"SELECT count(*) FROM (SELECT 1 FROM {from}{filter} LIMIT $most)";
+        var total = list.WithoutTotal
+            ? 0
+            : (long)Prepare(count, [.. values, ("$most", list.MostCounted)]).ExecuteScalar()!;
 
+        var time = list.BySubmit ? "submitted" : "time";
         if (after is { } cursor)
         {
-            filter += " AND time <= $time AND (time < $time OR key > $after)";
+            filter += $" AND {time} <= $time AND ({time} < $time OR key > $after)";
             values.Add(("$time", cursor.Ticks));
             values.Add(("$after", cursor.Key));
         }
@@ -62,11 +71,12 @@ internal sealed class ReadStatements(SqliteConnection db) : IDisposable
         values.Add(("$limit", (long)limit));
         var page = Prepare(
             $"""
-            SELECT r.key, r.etag, r.value FROM (SELECT key, time FROM {from}{filter} ORDER BY time DESC, key LIMIT $limit) AS page
-            JOIN rows AS r ON r.key = page.key ORDER BY page.time DESC, page.key
+            SELECT r.key, r.etag, r.value, page.at
+            FROM (SELECT key, {time} AS at FROM {from}{filter} ORDER BY {time} DESC, key LIMIT $limit) AS page
+            JOIN rows AS r ON r.key = page.key ORDER BY page.at DESC, page.key
             """,
             values);
-        return (All(page, Raw), total);
+        return (All(page, row => Raw(row) with { Time = row.GetInt64(3) }), total);
     }
 
     /// <summary>Two reads that see the same moment.</summary>

@@ -91,8 +91,7 @@ public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IWriteFeed,
         RowChecks.List(list);
         var after = list.After is null ? (ListCursor?)null : ListCursor.Parse(list.After);
         var (rows, total) = await _readers.Long(r => r.Together(s => s.List(list, list.Limit + 1, after)), cancel);
-        var records = rows.Take(list.Limit).Select(_rows.Decode).ToList();
-        return new RowPage(records, rows.Count > list.Limit ? ListCursor.Of(records[^1]).ToString() : null, total);
+        return _rows.Page(rows, list.Limit, total);
     }
 
     public async IAsyncEnumerable<OwingRow> ScanOwing(long after, [EnumeratorCancellation] CancellationToken cancel)

@@ -51,8 +51,9 @@ internal static class SqliteSchema
         COMMIT;
         """;
 
-    /// <summary>Later schemas have the same tables. Their rows have members that an older silo would drop.</summary>
-    private static readonly string s_raise = FormattableString.Invariant($"PRAGMA user_version = {Version}");
+    /// <summary>Schemas 2 to 5 have the same tables, and differ in the members of their rows.</summary>
+    private static readonly string s_from2To6 =
+        JobIndexes.Add.Replace("{0}", "rows", StringComparison.Ordinal) + "PRAGMA user_version = 6;";
 
     /// <summary>Looks before it writes: an alien, newer or damaged file is refused as it is. Returns the identity of the store.</summary>
     /// <exception cref="StoreUnavailableException">Not a store that this version can take.</exception>
@@ -74,7 +75,7 @@ internal static class SqliteSchema
         Execute(db, "PRAGMA journal_mode=WAL");
         if (version < Version) UpgradeCopy.Make(db, path, version, TimeProvider.System.GetUtcNow());
         if (version == 1) Execute(db, From1To2);
-        if (version < Version) Execute(db, s_raise);
+        if (version < Version) Execute(db, $"BEGIN IMMEDIATE; {s_from2To6} COMMIT;");
         return Identity(db);
     }
 
@@ -126,7 +127,7 @@ internal static class SqliteSchema
         using (var create = db.CreateCommand())
         {
             create.Transaction = transaction;
-            create.CommandText = Create;
+            create.CommandText = Create + s_from2To6;
             create.Parameters.AddWithValue("$store", Guid.NewGuid().ToString("N"));
             create.ExecuteNonQuery();
             create.CommandText = string.Create(

@@ -33,7 +33,11 @@ internal abstract class StoreJob<T> : StoreJob
 
 /// <summary>A row as it goes to the disk: encoded by its caller, so that the writer only writes.</summary>
 /// <param name="Bytes">Null = delete.</param>
-internal sealed record EncodedRow(string Key, long ExpectedETag, Model.RowIndex? Index, bool Owes, byte[]? Bytes);
+internal sealed record EncodedRow(string Key, long ExpectedETag, Model.RowIndex? Index, bool Owes, byte[]? Bytes)
+{
+    /// <summary>The ticks of a job's submit time. Other rows have 0.</summary>
+    public long Submitted { get; init; }
+}
 
 /// <summary>One caller's batch: all rows or none, whatever else is in the transaction.</summary>
 internal sealed class WriteJob(EncodedRow[] rows) : StoreJob<long[]?>

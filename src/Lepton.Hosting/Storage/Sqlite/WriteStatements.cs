@@ -30,10 +30,11 @@ internal sealed class WriteStatements : IDisposable
         _put = new RowStatement(
             db,
             """
-            INSERT INTO rows(key, etag, live, phase, tenant, queue, name, time, owes, kind, value)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            INSERT INTO rows(key, etag, live, phase, tenant, queue, name, time, owes, kind, value, submitted)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             ON CONFLICT(key) DO UPDATE SET etag = excluded.etag, live = excluded.live, phase = excluded.phase, tenant = excluded.tenant,
-                queue = excluded.queue, name = excluded.name, time = excluded.time, owes = excluded.owes, value = excluded.value
+                queue = excluded.queue, name = excluded.name, time = excluded.time, owes = excluded.owes, value = excluded.value,
+                submitted = excluded.submitted
             """);
         _delete = Prepare("DELETE FROM rows WHERE key = $key", "$key");
         _lastETag = Prepare("UPDATE meta SET value = $etag WHERE name = 'etag'", "$etag");
@@ -82,7 +83,7 @@ internal sealed class WriteStatements : IDisposable
         var index = row.Index;
         _put.With(row.Key).With(++_etag).With(index.Live).With(index.Phase).With(index.Tenant).With(index.Queue)
             .With(index.Name).With(index.Time.UtcTicks).With(row.Owes).With(KeyRange.KindOf(row.Key)).With(row.Bytes)
-            .Run();
+            .With(row.Submitted).Run();
         return _etag;
     }
 

@@ -15,6 +15,7 @@ export interface Page<T> {
   items: T[];
   nextCursor?: string;
   total: number;
+  totalIsMinimum?: boolean;
   truncated: boolean;
   missing?: Missing[];
 }

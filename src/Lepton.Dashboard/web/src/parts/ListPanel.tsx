@@ -66,7 +66,7 @@ export function ListPanel<T>(props: Props<T>) {
   return (
     <Panel
       title={title}
-      text={rows.total === undefined ? title : many(rows.total, one)}
+      text={rows.total === undefined ? title : `${rows.page?.totalIsMinimum ? "At least " : ""}${many(rows.total, one)}`}
       extra={<Command line={line.filter(Boolean).join(" ")} />}
     >
       <div className="filters" role="search">

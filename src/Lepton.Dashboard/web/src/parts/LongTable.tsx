@@ -73,6 +73,7 @@ export function LongTable<T>({ name, columns, rows, cells, id, order, pinned, on
 
 function tail<T>(rows: Rows<T>, shown: number): string {
   if (rows.total === undefined) return "";
+  if (rows.page?.totalIsMinimum) return `Showing ${count(shown)} of more. Filter or sort to see others.`;
   if (rows.total > shown) return `Showing ${count(shown)} of ${count(rows.total)}. Filter or sort to see others.`;
   return rows.missing?.length ? `${count(rows.total)} in the regions that answer.` : `${count(rows.total)} in total.`;
 }
