@@ -54,10 +54,26 @@ public static class OutputList
     }
 
     private static ListedOutput Listed(ArtifactRef output) =>
-        new(output.Name, output.Region.Value, output.Sha256, output.SizeBytes) { Executable = output.IsExecutable };
+        new(output.Name, output.Region.Value, output.Sha256, output.SizeBytes)
+        {
+            Executable = output.IsExecutable,
+            Link = output.Link,
+            Folder = output.IsFolder,
+            Via = output.Via,
+            ViaTarget = output.ViaTarget,
+            Undeclared = output.IsUndeclared,
+        };
 
     private static ArtifactRef Output(ListedOutput one) =>
-        new(one.Name, new RegionId(one.Region), one.Sha256, one.SizeBytes) { IsExecutable = one.Executable };
+        new(one.Name, new RegionId(one.Region), one.Sha256, one.SizeBytes)
+        {
+            IsExecutable = one.Executable,
+            Link = one.Link,
+            IsFolder = one.Folder,
+            Via = one.Via,
+            ViaTarget = one.ViaTarget,
+            IsUndeclared = one.Undeclared,
+        };
 }
 
 /// <summary>One output in such a list.</summary>
@@ -66,4 +82,24 @@ public sealed record ListedOutput(string Name, string Region, string Sha256, lon
     /// <summary>The file had the execute permission.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Executable { get; init; }
+
+    /// <inheritdoc cref="ArtifactRef.Link"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Link { get; init; }
+
+    /// <inheritdoc cref="ArtifactRef.IsFolder"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Folder { get; init; }
+
+    /// <inheritdoc cref="ArtifactRef.Via"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Via { get; init; }
+
+    /// <inheritdoc cref="ArtifactRef.ViaTarget"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? ViaTarget { get; init; }
+
+    /// <inheritdoc cref="ArtifactRef.IsUndeclared"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Undeclared { get; init; }
 }

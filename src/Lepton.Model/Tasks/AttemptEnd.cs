@@ -60,6 +60,21 @@ public sealed record ArtifactRef(
 
     /// <summary>The file had the execute permission when its task wrote it.</summary>
     [Id(6)] public bool IsExecutable { get; init; }
+
+    /// <summary>It is a symbolic link with this target. Its content is empty.</summary>
+    [Id(2200)] public string? Link { get; init; }
+
+    /// <summary>It is an empty folder. Its content is empty.</summary>
+    [Id(2201)] public bool IsFolder { get; init; }
+
+    /// <summary>The link that gives it this name: itself, or a folder above it. It has the content all the same.</summary>
+    [Id(2202)] public string? Via { get; init; }
+
+    /// <summary>The name among the same files to which <see cref="Via"/> leads.</summary>
+    [Id(2203)] public string? ViaTarget { get; init; }
+
+    /// <summary>The spec has <c>outputs</c>, and they do not name it. It is kept for downloads only.</summary>
+    [Id(2204)] public bool IsUndeclared { get; init; }
 }
 
 /// <summary>Last value of a figure that a task reported.</summary>
