@@ -79,8 +79,21 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         }),
         PublishOutputs order when Machine?.Row is JobRow job
             && Host.Publisher is { } publisher => Publish(job, order, publisher),
+        AskDeletions ask => Deleted(ask),
         _ => base.Ask(message),
     };
+
+    private async Task<Reply> Deleted(AskDeletions ask)
+    {
+        var deleted = new List<JobDeleted>();
+        foreach (var job in ask.Jobs)
+        {
+            var record = await Setup.Store.Read(JobRow.KeyOf(job), CancellationToken.None);
+            if (JobDeleted.In(record?.Value.Row) is { } one) deleted.Add(one);
+        }
+
+        return new JobsDeleted([.. deleted]);
+    }
 
     private protected override void Written(Row row)
     {

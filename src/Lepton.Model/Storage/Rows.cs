@@ -104,6 +104,9 @@ public sealed record JobRow : Row
     /// <summary>The most that one of its tasks was late. It is set at the job's end.</summary>
     [Id(2080)] internal TimeSpan? LateBy { get; init; }
 
+    /// <summary>What was deleted of it, oldest first.</summary>
+    [Id(2260)] internal ImmutableArray<Deletion> Deletions { get; init; }
+
     public override string Key => KeyOf(Job);
 
     public override RowIndex Index => new(Phase.ToString(), EndedAt is null, Spec.Tenant.Value, Spec.Queue, EndedAt ?? SubmittedAt, Spec.Name);
@@ -125,6 +128,9 @@ public sealed record HeldKeyRow : Row
     [Id(1)] public required JobId HeldFor { get; init; }
 
     [Id(2)] public required DateTimeOffset HeldAt { get; init; }
+
+    /// <summary>Set if the key's own job was deleted. This row is all that stays of that job.</summary>
+    [Id(2260)] internal Deletion? Deletion { get; init; }
 
     /// <summary>What lists of rows know it by, beside the phases of jobs.</summary>
     public const string Phase = "Held";
