@@ -57,6 +57,8 @@ internal sealed class Simulator
         services?.Start();
         var evacuations = _features.Evacuations ? new Evacuations(_world) : null;
         evacuations?.Start();
+        var fullDisks = _features.FullDisks ? new FullDisks(_world) : null;
+        fullDisks?.Start();
         var sickNodes = _features.Sickness ? new SickNodes(_world) : null;
         sickNodes?.Start();
         _schedules?.Start();
@@ -67,6 +69,7 @@ internal sealed class Simulator
 
         _world.Faults.Calm();
         evacuations?.Calm();
+        fullDisks?.Calm();
         sickNodes?.Calm();
         _schedules?.Quiet();
         _world.Client.SubmitNoMore();
@@ -128,6 +131,7 @@ internal sealed class Simulator
         new ElasticSizes(world),
         new ServicesServe(world),
         new EvacuationsHold(world),
+        new FullDisksHold(world),
         new NoStarvation(world),
         new FairBlame(world),
         new UsageAddsUp(world),

@@ -67,6 +67,7 @@ public sealed class StateOwnersTests
         ["TaskWatch"] = "StallWatch",
         ["TaskWatch.IdleTold"] = "IdleWork",
         ["Tenure.BuddyLeases"] = "BuddyLeases",
+        ["Tenure.DiskHold"] = "DiskHolds",
         ["Tenure.Evacuation"] = "EvacuationOrders",
         ["Tenure.IsFenced"] = "NodeFences",
         ["Tenure.LinkRates"] = "LinkRates",

@@ -25,10 +25,9 @@ internal static class DiskReserve
         throw neverFits ? new InvalidDataException(why) : new StoreUnavailableException(why, false);
     }
 
-    /// <summary>Whether less than twice the reserve is free.</summary>
-    public static bool IsNear(string folder) => Shortage(new DriveInfo(folder), 0, 2) is not null;
+    public static long ReserveOf(long totalBytes) => Math.Min(MostBytes, totalBytes / 20);
 
-    private static long ReserveOf(DriveInfo disk) => Math.Min(MostBytes, disk.TotalSize / 20);
+    private static long ReserveOf(DriveInfo disk) => ReserveOf(disk.TotalSize);
 
     private static string? Shortage(DriveInfo disk, long bytes, int reserves)
     {

@@ -12,6 +12,7 @@ namespace Lepton.Hosting;
 public sealed class FileLogStore : ILogStore
 {
     private const int Stripes = 64;
+    private const long LongLog = 8L << 20;
 
     private readonly LogOptions _options;
     private readonly SemaphoreSlim[] _gates = [.. Enumerable.Range(0, Stripes).Select(_ => new SemaphoreSlim(1))];
@@ -38,13 +39,13 @@ public sealed class FileLogStore : ILogStore
         }
     }
 
-    internal Func<string, bool> IsDiskLow { get; init; } = DiskReserve.IsNear;
+    internal Func<string, DiskSpace?> ReadDisk { get; init; } = DiskMarks.Read;
 
     /// <exception cref="ArgumentException">The attempt's id cannot be a path, or the offset is negative.</exception>
     public Task<long> Append(AttemptId attempt, long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: false, OptionsAt(offset)), cancel);
+        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: false, RoomFor(offset, bytes)), cancel);
     }
 
     /// <exception cref="ArgumentException">The attempt's id cannot be a path, or the offset is negative.</exception>
@@ -52,7 +53,7 @@ public sealed class FileLogStore : ILogStore
         AttemptId attempt, long offset, ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: true, OptionsAt(offset)), cancel);
+        return Use(attempt, log => log.Append(offset, bytes.Span, afterGap: true, RoomFor(offset, bytes)), cancel);
     }
 
     public Task<LogExtent?> Extent(AttemptId attempt, CancellationToken cancel) =>
@@ -87,6 +88,20 @@ public sealed class FileLogStore : ILogStore
         }
     }
 
+    /// <summary>The size of all logs of a job, with what lies beside them.</summary>
+    internal long SizeOf(JobId job)
+    {
+        try
+        {
+            var folder = new DirectoryInfo(Path.Combine(_folder, job.ToString()));
+            return folder.Exists ? folder.EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) : 0;
+        }
+        catch (Exception removed) when (removed is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Removes the log of an attempt, and the folders of its task and job when they are empty then.</summary>
     internal static void Remove(string attemptFolder)
     {
@@ -98,9 +113,14 @@ public sealed class FileLogStore : ILogStore
         }
     }
 
-    /// <summary>Long logs must not take the space that the database needs.</summary>
-    private LogOptions OptionsAt(long offset) =>
-        offset > _options.Short.MaxBytesPerAttempt && IsDiskLow(_folder) ? _options.Short : _options;
+    /// <summary>Logs must not take the space that the database needs. What is refused waits on its node.</summary>
+    private LogOptions RoomFor(long offset, ReadOnlyMemory<byte> bytes) =>
+        bytes.IsEmpty || ReadDisk(_folder) is not { } disk || DiskMarks.TakesLog(disk, isLong: offset >= LongLog)
+            ? _options
+            : throw new StoreUnavailableException(
+                $"The silo's disk has only {Readable.Size(disk.FreeBytes)} free, so the log waits on its node. "
+                + "Free space.",
+                false);
 
     private async Task<T> Use<T>(AttemptId attempt, Func<LogFolder, T> work, CancellationToken cancel)
     {

@@ -32,6 +32,7 @@ public enum PendingReason
     WaitingForVictims,
     NotYetEvaluated,
     ArrayLimit,
+    DiskFull,
 }
 
 /// <summary>How many nodes of a region one filter turned down.</summary>

@@ -454,6 +454,9 @@ public sealed record RegionView(
     /// <summary>Why its store takes no writes; null: it does, or nobody looked.</summary>
     [Id(4)] public string? StoreTrouble { get; init; }
 
+    /// <summary>Null: its disk reports no size, or the region is of 0.6.0 or older.</summary>
+    [Id(2300)] internal DiskSpace? Disk { get; init; }
+
     /// <summary>The gravest recent failure of its state machines; null: none, or it is of an earlier version.</summary>
     [Id(1300)] internal CycleFailure? Failure { get; init; }
 

@@ -109,6 +109,9 @@ public sealed record RegionSummary(
 
     /// <summary>What each team with a binding budget may still spend there on copies.</summary>
     [Id(1750)] internal ImmutableArray<(TenantId Team, long UsdMicros)> BudgetsLeft { get; init; }
+
+    /// <summary>Null: its disk has enough space.</summary>
+    [Id(2300)] internal DiskHold? DiskHold { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

@@ -451,6 +451,9 @@ public sealed record RegionRow : Row
     /// <summary>The large inputs in the region's cache store.</summary>
     [Id(1200)] internal ImmutableArray<StoredCopy> StoredCopies { get; init; }
 
+    /// <summary>Null: its disk has enough space.</summary>
+    [Id(2300)] internal DiskHold? DiskHold { get; init; }
+
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;
 

@@ -26,6 +26,7 @@ internal static class Explainer
         PendingReason.BudgetExhausted,
         PendingReason.PriceAboveLimit,
         PendingReason.NoEligibleNode,
+        PendingReason.DiskFull,
         PendingReason.OnHold,
         PendingReason.RegionUnreachable,
         PendingReason.Unsatisfiable,

@@ -45,6 +45,8 @@ internal static class OtherRegion
             verdict = MemoryWording.AddTo(verdict, shape, summary);
             var isAvoided = summary.Quarantine?.Excludes(shape.Team) == true && shape.Allowed.Length > 1;
             if (isAvoided) verdict = BrokenRegionWords.StartsFail(peer.Region, summary.Quarantine!.Until!.Value);
+            var full = summary.DiskHold;
+            if (full?.Holds(shape.Team) == true) verdict = DiskWords.Held(peer.Region, full, shape.Team);
             if (summary.StoreTrouble is { } why) verdict = BrokenRegionWords.StoreFails(peer.Region, why);
         }
 

@@ -121,10 +121,10 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
             Abilities = told.Abilities, NodeAbilities = told.NodeAbilities, OpenQueues = told.OpenQueues,
             Buddies = told.Buddies, HeldTeams = told.HeldTeams, Rentable = told.Rentable, Load = told.Load,
             Strikes = told.Strikes, DataCopies = told.DataCopies, TaintSets = told.TaintSets,
-            BudgetsLeft = told.BudgetsLeft,
+            BudgetsLeft = told.BudgetsLeft, DiskHold = told.DiskHold,
             LinkRates = told.LinkRates, Pending = told.Pending, Running = told.Running, GuestsHeld = told.GuestsHeld,
         }
-        || Differ(known.Devices, told.Devices)
+        || Differ(known.Devices, told.Devices) || !DiskHold.HoldTheSame(known.DiskHold, told.DiskHold)
         || Differ(known.Strikes, told.Strikes) || Differ(known.HeldTeams, told.HeldTeams)
         || Differ(known.OpenQueues, told.OpenQueues) || Differ(known.LinkRates, told.LinkRates)
         || known.Isolations.IsDefault != told.Isolations.IsDefault || Differ(known.Isolations, told.Isolations)

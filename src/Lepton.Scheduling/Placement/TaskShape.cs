@@ -45,7 +45,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         CheckpointNodes = other.CheckpointNodes;
         TimeNeeded = other.TimeNeeded;
         RoleTemplates = other.RoleTemplates;
-        (Spot, Offers, MixesModels) = (other.Spot, other.Offers, other.MixesModels);
+        (Spot, Offers, MixesModels, IsReplica) = (other.Spot, other.Offers, other.MixesModels, other.IsReplica);
         _key = $"{other._key}|{key}";
     }
 
@@ -80,6 +80,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The task cannot be preempted, so it uses no quota that another queue could reclaim.</summary>
     public bool IsFirm { get; private init; }
+
+    public bool IsReplica { get; private init; }
 
     /// <summary>Whether it takes spot nodes, and others.</summary>
     public SpotChoice Spot { get; private init; }
@@ -278,7 +280,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
             .Over(template.Routes).Mixing(template).Timed(template).WithRoles(template).WithImage(template)
             .In(template.Setup).Reading(template.Inputs).With(template.Spot).Renting(template.Offers)
-            .WithMovesLeft(MovesOf(template));
+            .WithMovesLeft(MovesOf(template)).Serving(template);
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
@@ -288,7 +290,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
         .Mixing(template).Timed(template).WithRoles(template).WithImage(template)
         .In(template.Setup).Reading(template.Inputs).With(template.Spot).Renting(template.Offers)
-        .WithMovesLeft(MovesOf(template));
+        .WithMovesLeft(MovesOf(template)).Serving(template);
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 
@@ -304,6 +306,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     private TaskShape Mixing(TaskTemplate template) =>
         template.Speed is { MixesModels: true } ? new(this, "mixed") { MixesModels = true } : this;
+
+    private TaskShape Serving(TaskTemplate template) =>
+        template.Replica is null ? this : new(this, "replica") { IsReplica = true };
 
     private TaskShape WithRoles(TaskTemplate template)
     {

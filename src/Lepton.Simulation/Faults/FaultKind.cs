@@ -150,4 +150,7 @@ public enum FaultKind
 
     /// <summary>A node downloads a large checkpoint before its task starts.</summary>
     CheckpointPrefetched,
+
+    /// <summary>A region's disk is so full that it holds the new work of some teams, or of all.</summary>
+    DiskFull,
 }

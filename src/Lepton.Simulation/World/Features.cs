@@ -21,6 +21,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Regions are closed to all work for a while.</summary>
     public bool Evacuations => options.WithAll;
 
+    /// <summary>The disks of regions fill for a while.</summary>
+    public bool FullDisks => options.WithAll && seed % 7 == 6;
+
     /// <summary>Queues put short work first, and programs report their progress.</summary>
     public bool ShortestFirst => options.WithAll;
 

@@ -39,17 +39,27 @@ public sealed class FileLogStoreTests : LogStoreContract, IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_long_log_is_kept_whole_in_few_files_unless_the_disk_is_low(bool isLow)
+    [InlineData(100, 32)]
+    [InlineData(19, 8)]
+    [InlineData(4, 0)]
+    public async Task A_long_log_waits_while_the_disk_is_low_and_is_then_kept_whole_in_few_files(long free, long taken)
     {
-        var logs = new FileLogStore(new LogOptions { Root = _folder.Path }) { IsDiskLow = _ => isLow };
-        var piece = new byte[1 << 20];
-        for (var i = 0L; i < 32; i++) await logs.Append(Attempt, i * piece.Length, piece, Cancel);
+        var disk = DiskMarks.Of(free << 20, 200 << 20);
+        var logs = new FileLogStore(new LogOptions { Root = _folder.Path }) { ReadDisk = _ => disk };
+        var (piece, sent) = (new byte[1 << 20], 0L);
+        async Task Send()
+        {
+            for (; sent < 32; sent++) await logs.Append(Attempt, sent * piece.Length, piece, Cancel);
+        }
 
+        var refusal = await Record.ExceptionAsync(Send);
+
+        Assert.Equal((taken, taken < 32), (sent, refusal is StoreUnavailableException));
+        disk = DiskMarks.Of(100 << 20, 200 << 20);
+        await Send();
         var files = new DirectoryInfo(_folder.Path).GetFiles("*.seg", SearchOption.AllDirectories);
-
-        Assert.Equal(isLow ? (8, 8L << 20) : (6, 32L << 20), (files.Length, files.Sum(file => file.Length)));
+        Assert.Equal((6, 32L << 20), (files.Length, files.Sum(file => file.Length)));
+        Assert.Equal(32L << 20, logs.SizeOf(Attempt.Task.Job));
     }
 
     /// <summary>As the last release left it: its beginning was dropped.</summary>

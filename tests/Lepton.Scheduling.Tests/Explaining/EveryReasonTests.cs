@@ -37,6 +37,7 @@ public sealed class EveryReasonTests
         [PendingReason.SpreadImpossible] = Crowded,
         [PendingReason.OnHold] = Evacuated,
         [PendingReason.ArrayLimit] = Limited,
+        [PendingReason.DiskFull] = DiskIsFull,
         [PendingReason.NotYetEvaluated] = () => Waits(RegionHarness.New(Alone), Some.Template()),
     };
 
@@ -58,6 +59,13 @@ public sealed class EveryReasonTests
     [Fact]
     public void Gives_times_as_people_do() =>
         Assert.Contains("in 3y39d", Waits(Region(Some.N1), Some.Template() with { StartAfter = MachineHarness.Start.AddDays(1134) }).Evidence, StringComparison.Ordinal);
+
+    private static Explanation DiskIsFull()
+    {
+        var region = Region(Some.N1);
+        region.Ask(new DiskMeasured(new(10, 1000, 100, 50), []));
+        return Waits(region, Some.Template());
+    }
 
     private static Explanation Evacuated()
     {

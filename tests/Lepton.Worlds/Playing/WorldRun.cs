@@ -43,8 +43,11 @@ internal sealed class WorldRun
         try
         {
             _fleet.Start();
+            var fullDisks = new FullDisks(simulation);
+            if (_world.Faults && _world.Seed % 7 == 6) fullDisks.Start();
             SendCommands();
             simulation.Faults.Calm();
+            fullDisks.Calm();
             if (!_fleet.RunUntil(() => _fleet.Settings.Disagreement is null, QuietSeconds))
             {
                 _fleet.Report(new(FindingKind.RuleBroken, "all regions agree", $"{_fleet.Settings.Disagreement}"));

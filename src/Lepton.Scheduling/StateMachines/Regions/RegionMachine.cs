@@ -253,6 +253,7 @@ public sealed class RegionMachine : IStateMachine
             case StopAtSave ask: effects.Reply(call, _orders.AtSave.Take(ask, now, effects)); break;
             case JudgeStart ask: effects.Reply(call, _state.FailedStarts.Judge(ask, now.At)); break;
             case StoreChanged store: effects.Reply(call, _contact.Announce(store, now, effects)); break;
+            case DiskMeasured disk: effects.Reply(call, DiskHolds.Take(_state, disk, now, effects)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskProgressed news: effects.Reply(call, ProgressReports.Take(_state, news, now, effects)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved, now, effects)); break;

@@ -164,6 +164,7 @@ internal sealed class Explanations(
                 _pass.Last?.At ?? now.At)
             {
                 Start = verdict.Reason is PendingReason.ArrayLimit or PendingReason.BudgetExhausted
+                        or PendingReason.DiskFull
                     || (verdict.Reason == PendingReason.OnHold && verdict != dominant)
                     || (verdict == dominant && dominant.IsLasting)
                     ? null

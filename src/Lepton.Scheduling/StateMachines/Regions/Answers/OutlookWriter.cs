@@ -203,7 +203,7 @@ internal sealed class OutlookWriter(
 
         var learned = _runTimes.Predict(workload.Key, now.At);
         StartEstimate? start = null;
-        var isBlocked = verdict.Reason == PendingReason.BudgetExhausted
+        var isBlocked = verdict.Reason is PendingReason.BudgetExhausted or PendingReason.DiskFull
             || (verdict.Reason == PendingReason.QuotaExceeded
                 && (position.Place is null || _state.Admission.IsClosedTo(shape)));
         if (!never && !isBlocked)

@@ -191,6 +191,7 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
             HeldTeams = _state.Usage.HeldTeams,
             Rentable = rentable,
             IsEvacuated = isEvacuated,
+            DiskHold = _tenure.Row.DiskHold,
             StoreTrouble = _state.BadRegions.StoreTrouble,
             Quarantine = _state.BadRegions.QuarantineOf(_self),
             Strikes = _state.BadRegions.Report(now.At),

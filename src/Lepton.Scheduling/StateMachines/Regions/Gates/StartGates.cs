@@ -26,6 +26,7 @@ internal static class StartGates
         new EvacuationGate(),
         new BrokenRegionGate(),
         new TeamBudgetGate(),
+        new FullDiskGate(),
         new QuotaGate(),
         new ReservedQuotaGate(),
     ];

@@ -55,7 +55,8 @@ internal sealed class RefusalTable(RegionId self, RegionSettings settings, PeerB
         foreach (var peer in _peers.Fleet)
         {
             if ((queue is not null && OpenQueueList.Refuses(peer.Summary, queue, team)) || peer.HoldOf(team) is not null
-                || peer.Summary is { IsEvacuated: true } or { StoreTrouble: not null })
+                || peer.Summary is { IsEvacuated: true } or { StoreTrouble: not null }
+                || peer.Summary?.DiskHold?.Holds(team) == true)
             {
                 closed = closed.Add(peer.Region);
             }

@@ -48,6 +48,8 @@ internal sealed class Tenure
 
     public ImmutableArray<StoredCopy> StoredCopies { set => Row = Row with { StoredCopies = value }; }
 
+    public DiskHold? DiskHold { set => Row = Row with { DiskHold = value }; }
+
     public DateTimeOffset StartedAt { get; set; }
 
     public Standing Standing { get; private set; } = Standing.Claiming;

@@ -47,6 +47,7 @@ internal sealed class HeldWork
             Region.Ask(new UsageChanged(new(1, month, month, [new("default", 11e6, 0)], [], prices)));
         }
 
+        if (hold == "full disk") Region.Ask(new DiskMeasured(new(90, 1000, 100, 50), [(TenantId.Default, 800)]));
         if (hold == "queue hold")
         {
             Region.Ask(new TakeSettings(settings with { Queues = [new() { Name = "default", IsHeld = true }] }));

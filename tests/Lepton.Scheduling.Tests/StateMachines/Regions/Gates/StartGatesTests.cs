@@ -22,6 +22,7 @@ public sealed class StartGatesTests
             ("parallelism", "single,elastic,surplus", PendingReason.ArrayLimit),
             ("job budget", Own, PendingReason.BudgetExhausted),
             ("team budget", "single,gang,elastic", PendingReason.BudgetExhausted),
+            ("full disk", "single,gang,elastic", PendingReason.DiskFull),
             ("quota", $"single,gang,elastic,{Guests}", PendingReason.QuotaExceeded),
             ("checkpoint", $"{Own},{Guests}", PendingReason.DataNotReady),
             ("retried checkpoint", Own, PendingReason.DataNotReady),
@@ -57,6 +58,8 @@ public sealed class StartGatesTests
     [Theory]
     [InlineData("team budget", "guest")]
     [InlineData("team budget", "guest gang")]
+    [InlineData("full disk", "guest")]
+    [InlineData("full disk", "guest gang")]
     [InlineData("queue hold", "guest")]
     [InlineData("queue hold", "guest gang")]
     public void Guests_return_from_a_region_that_is_closed_to_them(string hold, string kind)
