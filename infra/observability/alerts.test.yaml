@@ -58,3 +58,26 @@ tests:
             exp_annotations:
               summary: "A change of the fleet's settings has lost against a concurrent one."
               description: "`lepton settings history` names it. Apply the file that should count."
+  - interval: 1m
+    input_series:
+      - { series: 'lepton_disk_free_bytes{region="a"}', values: 50+0x19 20+0x10 }
+      - { series: 'lepton_disk_hold_bytes{region="a"}', values: 30+0x30 }
+      - { series: 'lepton_disk_full{region="a"}', values: 0+0x19 1+0x10 }
+    alert_rule_test:
+      - { eval_time: 18m, alertname: LeptonDiskFull }
+      - { eval_time: 25m, alertname: LeptonDiskFilling }
+      - eval_time: 18m
+        alertname: LeptonDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: warning, region: a }
+            exp_annotations:
+              summary: "The disk of a is filling."
+              description: >-
+                The region will hold new work when it is nearly full. `lepton storage` shows who stores most.
+      - eval_time: 25m
+        alertname: LeptonDiskFull
+        exp_alerts:
+          - exp_labels: { severity: critical, region: a }
+            exp_annotations:
+              summary: "a holds new work, because its disk is nearly full."
+              description: "`lepton storage` shows who stores most, and `lepton delete` frees space."

@@ -10,6 +10,22 @@ groups:
         annotations:
           summary: "{{ $labels.region }} cannot write to its store."
           description: "It takes no jobs and starts nothing. Its disk may be full. Run `lepton doctor` to check the store."
+      - alert: LeptonDiskFull
+        expr: max by (region) (lepton_disk_full) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.region }} holds new work, because its disk is nearly full."
+          description: "`lepton storage` shows who stores most, and `lepton delete` frees space."
+      - alert: LeptonDiskFilling
+        expr: >-
+          min by (region) (lepton_disk_free_bytes / lepton_disk_hold_bytes) < 3
+          unless on (region) lepton_disk_full == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.region }} is filling."
+          description: "The region will hold new work when it is nearly full. `lepton storage` shows who stores most."
       - alert: LeptonSchedulerFailed
         expr: max by (region, machine, exception, place) (lepton_scheduler_failures) > 0
         labels: { severity: warning }

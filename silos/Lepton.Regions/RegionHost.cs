@@ -19,6 +19,7 @@ using Lepton.Regions.Serving;
 using Lepton.Regions.Settings;
 using Lepton.Regions.SignIn;
 using Lepton.Regions.Silos;
+using Lepton.Regions.Space;
 using Lepton.Regions.Telemetry;
 using Lepton.Regions.Tunnels;
 using Microsoft.AspNetCore.Builder;
@@ -359,6 +360,7 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService<FleetWatch>();
             services.AddHostedService<PeerWatch>();
             services.AddHostedService<CopyWatch>();
+            services.AddDiskWatch(configuration);
             services.AddBuddyLogs();
             var history = configuration.Cluster is null ? "history.json" : $"history-{configuration.SiloPort}.json";
             services.AddHostedService(provider => ActivatorUtilities.CreateInstance<HistoryRecorder>(

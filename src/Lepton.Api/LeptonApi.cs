@@ -78,6 +78,7 @@ public static class LeptonApi
         WatchEndpoint.Map(api);
         EventEndpoints.Map(api);
         DataSetEndpoints.Map(api);
+        StorageEndpoints.Map(api);
         CostEndpoints.Map(api);
         HistoryEndpoint.Map(api);
         SecretEndpoints.Map(api);

@@ -80,6 +80,7 @@ internal static class LeptonCommand
                 PoolsCommand.Create(runner),
                 GrainCommand.Create(runner), EventsCommand.Create(runner), SilosCommand.Create(runner),
                 DataCommand.Create(runner),
+                StorageCommand.Create(runner),
                 QueuesCommand.Create(runner), CostCommand.Create(runner), FeedbackCommand.Create(runner),
                 TuneCommand.Create(runner), ReplayCommand.Create(runner), SettingsCommand.Create(runner),
                 RegionCommand.Create(runner, become ?? Programs.Become), AuthorityCommand.Create(runner),

@@ -54,6 +54,14 @@ public interface ILeptonFleet
     Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not list data sets.");
 
+    /// <summary>What teams, users and the largest jobs store, and the free space of each region.</summary>
+    /// <param name="region">Only what lies in this region; null = all.</param>
+    /// <param name="owner">Only the jobs of this region, without disks; null = all.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    Task<StorageReport> GetStorageAsync(
+        string? region = null, string? owner = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not report storage.");
+
     /// <summary>Orders, pins, unpins or drops a copy for the caller's team.</summary>
     Task<CopyChanged> ChangeCopyAsync(CopyChange change, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not change copies.");

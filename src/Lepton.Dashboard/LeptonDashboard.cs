@@ -18,6 +18,7 @@ public static class LeptonDashboard
         "/", "/topology", "/events", "/submit", "/jobs", "/jobs/{job}", "/tasks", "/tasks/{job}/{index:int}",
         "/compare", "/compare/{job}", "/queues", "/cost", "/feedback", "/silos", "/rebalancing", "/rebalancing/{number}", "/grains", "/grains/{kind}/{**key}",
         "/services", "/service/{team}/{name}", "/pools", "/schedules", "/schedules/{id}", "/timeline", "/datasets",
+        "/storage",
     ];
 
     /// <summary>

@@ -195,6 +195,10 @@ public sealed class ClusterLepton : ILepton
         DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
         _topics.Timeline.GetTimelineAsync(from, owner, cancel);
 
+    public Task<StorageReport> GetStorageAsync(
+        string? region = null, string? owner = null, CancellationToken cancel = default) =>
+        _topics.Storage.GetAsync(region, owner, cancel);
+
     public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
         _topics.DataSets.ListAsync(owner, cancel);
 

@@ -245,6 +245,7 @@ internal static class WireMap
                 : RegionDetail.NoNodes,
             IsEvacuated = summary is { IsEvacuated: true } ? true : null,
             QuarantinedUntil = summary?.Quarantine?.Until,
+            DiskFull = answer.View?.Summary.DiskHold?.Describe(),
             Here = answer.Region == self,
             AsOf = summary?.At,
             AgeSeconds = answer.View is not null ? 0 : answer.HeardAt is { } at ? Math.Max(0, (now - at).TotalSeconds) : null,

@@ -57,6 +57,13 @@ class JobTests(FleetTest):
         job.release()
         self.assertEqual("Succeeded", job.wait(LIMIT))
 
+    def test_says_who_stores_how_much(self) -> None:
+        lp.run('head -c 3000000 /dev/urandom >"$LEPTON_OUTPUT_DIR/model"', outputs="model").result(LIMIT)
+        storage = lp.Client().storage()
+        self.assertGreaterEqual(storage.teams[0].outputs, 3_000_000)
+        self.assertGreaterEqual(storage.jobs[0].total, 3_000_000)
+        self.assertGreater(min(storage.free.values()), 0)
+
     def test_retries_what_failed_with_a_change_and_keeps_the_job(self) -> None:
         with lp.job("twice") as job:
             steps.variable.submit("LEPTON_TASK_ID")

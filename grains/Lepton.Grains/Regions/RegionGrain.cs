@@ -41,7 +41,7 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
         view = view with { Failure = (await GrainFactory.RecentFailures()).FirstOrDefault() };
         if (health is not null) view = view with { StoreTrouble = await CheckStore(CancellationToken.None) };
         view = view with { Certificate = Host.Certificate?.Invoke() };
-        view = view with { Buckets = Host.Buckets?.Invoke() ?? [] };
+        view = view with { Buckets = Host.Buckets?.Invoke() ?? [], Disk = Host.StoredFiles?.Disk() };
         view = view with { IsDatabaseUnverified = Host.Database?.IsUnverified == true };
         view = view with { PlainJobs = Setup.Backlog.PlainJobs };
         if (Host.JoinedClusters is { } joined)

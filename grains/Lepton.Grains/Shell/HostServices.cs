@@ -25,7 +25,8 @@ internal sealed record HostServices(
     JoinedClusters? JoinedClusters = null,
     Func<RegionCertificate>? Certificate = null,
     Func<ImmutableArray<StoreReport>>? Buckets = null,
-    SiloAccess? Access = null);
+    SiloAccess? Access = null,
+    IStoredFiles? StoredFiles = null);
 
 /// <summary>What agents must know of a silo to choose the users of tasks.</summary>
 /// <param name="User">See <see cref="LeaseReply.SiloUser"/>.</param>

@@ -54,6 +54,10 @@ internal sealed class RegionFigures : IDisposable
         Gauge("lepton.store.failing", null, "1: the region cannot write down what it decides.", () =>
             One(_failures?.Any(one => one.IsOfStore) == true ? 1 : _view is null ? null
                 : _view.StoreTrouble is null ? 0 : 1));
+        Gauge("lepton.disk.full", null, "1: the region holds new work, because its disk is nearly full.", () =>
+            One(_view is null ? null : _view.Summary.DiskHold is null ? 0 : 1));
+        OfDisk("lepton.disk.free", "Free space on the region's disk.", disk => disk.FreeBytes);
+        OfDisk("lepton.disk.hold", "The free space below which the region holds new work.", disk => disk.HoldBelow);
         Gauge("lepton.region.degraded", null, "1: the scheduler, or writing to the store, keeps failing.", () =>
             One(_failures is { } all ? all.Any(one => one.IsRepeating) ? 1 : 0 : null));
         Gauge("lepton.scheduler.failures", "{cycle}", "Failed cycles, until an hour after the last one.", () =>
@@ -174,6 +178,9 @@ internal sealed class RegionFigures : IDisposable
             from held in _holdings
             where held.Own is not null
             select Of(read(held.Holding, held.Own!), ("home", held.Holding.Home.Value)));
+
+    private void OfDisk(string name, string what, Func<DiskSpace, long> read) =>
+        Gauge(name, "By", what, () => _view?.Disk is { } disk ? [new(read(disk), Of(0).Tags)] : []);
 
     private Measurement<long>[] One(int? value) => value is { } known ? [Of(known)] : [];
 

@@ -48,6 +48,7 @@ internal static class RouteRules
         GET     api/v1/watch                                        viewer
         GET     api/v1/timeline                                     viewer
         GET     api/v1/datasets                                     viewer
+        GET     api/v1/storage                                      viewer
         GET     api/v1/history                                      viewer
         GET     api/v1/cost                                         viewer
         GET     api/v1/feedback                                     viewer

@@ -45,6 +45,7 @@ internal static class RegionsCommand
         {
             if (r.Disagreement is { } difference) context.Print.Note($"{r.Region}: {difference}.");
             if (r.RepairNotice is { } repairs) context.Print.Note($"{r.Region}: {repairs}");
+            if (r.DiskFull is { } full) context.Print.Note($"{r.Region}: {full} See `lepton storage`.");
             if (r.Message is { } why) context.Print.Note($"{r.Region}: {why}");
         }
     }

@@ -216,6 +216,15 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 + "fault in Lepton: undo the last change of settings or the job that causes it, and report it."));
         }
 
+        if (region.DiskFull is { } full)
+        {
+            found.Add(Finding.Fail(
+                "storage",
+                $"{region.Region} is short of space. {full}",
+                $"Find large jobs with `lepton storage --region {region.Region}`, and free space with `lepton delete`. "
+                + "Or enlarge the disk."));
+        }
+
         if (region.State == RegionDetail.Unreachable) return found;
         if (region is { Disagreement: { } other, Server: ['h', 't', 't', 'p', 's', ..] })
         {

@@ -91,6 +91,8 @@ internal static class CommandGuide
             "clusters",
             "cost --by team,model --since 30d",
             "cost --by team,user --since 2027-01-01 --until 2027-02-01 --csv",
+            "storage",
+            "storage --region us-east",
             "data",
             "data copy s3://corpus/books/ --to eu-west",
             "data pin s3://corpus/books/ --in eu-west",

@@ -114,6 +114,7 @@ internal static class Grids
         {
             var state = r is { IsDegraded: true, State: not RegionDetail.StoreFailing } ? "Degraded"
                 : r is { State: RegionDetail.NoNodes, IsEvacuated: true } ? "Evacuated"
+                : r is { State: RegionDetail.Ready, DiskFull: not null } ? "DiskFull"
                 : r is { State: RegionDetail.Ready, QuarantinedUntil: not null } ? "Quarantined"
                 : r.State;
             string?[] cells =

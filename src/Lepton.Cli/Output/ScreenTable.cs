@@ -98,7 +98,7 @@ internal sealed class ScreenTable
         ("STATE", "Succeeded" or "Ready") => Green,
         ("STATE", "Degraded") => Red,
         ("STATE", "Failed" or "TimedOut" or "Rejected" or "Lost" or "StoreFailing" or "Unreachable") => Red,
-        ("STATE", "Quarantined") => Red,
+        ("STATE", "Quarantined" or "DiskFull") => Red,
         ("STATE", "Evacuated" or "Waiting") => Yellow,
         ("STATE", "Pending" or "Suspect" or "Stopping" or "Cancelling" or "NoNodes" or "NoAgent") => Yellow,
         ("STATE", "Running" or "Starting" or "Active") => Blue,

@@ -65,6 +65,13 @@ public sealed partial class HttpLepton
         return Get(query.ToString(), LeptonJson.Default.FleetTimeline, cancel);
     }
 
+    public Task<StorageReport> GetStorageAsync(
+        string? region = null, string? owner = null, CancellationToken cancel = default) =>
+        Get(
+            new Query("api/v1/storage").With("region", region).With("owner", owner).ToString(),
+            LeptonJson.Default.StorageReport,
+            cancel);
+
     public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
         Get(new Query("api/v1/datasets").With("owner", owner).ToString(), LeptonJson.Default.PageDataSet, cancel);
 

@@ -16,6 +16,9 @@ public sealed record RegionDetail
     /// <summary>Until then it gets no work that can run elsewhere, because its starts fail. See the message.</summary>
     public DateTimeOffset? QuarantinedUntil { get; init; }
 
+    /// <summary>Set while it holds new work because its disk is nearly full: whose, and until when.</summary>
+    public string? DiskFull { get; init; }
+
     /// <summary>True while its scheduler, or writing to its store, keeps failing. See the failure.</summary>
     public bool? IsDegraded { get; init; }
 

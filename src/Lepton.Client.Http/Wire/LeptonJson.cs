@@ -49,6 +49,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(Feedback))]
 [JsonSerializable(typeof(FleetTimeline))]
 [JsonSerializable(typeof(Page<DataSet>))]
+[JsonSerializable(typeof(StorageReport))]
 [JsonSerializable(typeof(CopyChange))]
 [JsonSerializable(typeof(CopyChanged))]
 [JsonSerializable(typeof(TaskSeries))]

@@ -196,6 +196,10 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         DateTimeOffset from, string? owner = null, CancellationToken cancel = default) =>
         List(lepton => lepton.GetTimelineAsync(from, owner, cancel), cancel);
 
+    public Task<StorageReport> GetStorageAsync(
+        string? region = null, string? owner = null, CancellationToken cancel = default) =>
+        List(lepton => lepton.GetStorageAsync(region, owner, cancel), cancel);
+
     public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default) =>
         List(lepton => lepton.ListDataSetsAsync(owner, cancel), cancel);
 

@@ -27,6 +27,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public DataSetTopic DataSets => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources);
 
+    public StorageTopic Storage => new(caller, state.Directory, state.Fleet, Peers, Own, Sources);
+
     public CopyTopic Copies => new(caller, state.Directory, state.Asker, state.Intake, Inputs, DataSets);
 
     public EventTopic Events => new(caller, state.Directory, Peers, Own);

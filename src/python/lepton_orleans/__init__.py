@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from ._service_status import ServiceStatus
     from ._space import Distribution, Halving, loguniform, randint, uniform
     from ._steps import Options, Task, run, sweep, task
+    from ._storage import Storage, StorageUse
     from ._sweep import Sweep
 
     job = Pipeline
@@ -68,6 +69,7 @@ _MODULES = {
     "_service_status": ("ServiceStatus",),
     "_space": ("Distribution", "Halving", "loguniform", "randint", "uniform"),
     "_steps": ("Options", "Task", "run", "sweep", "task"),
+    "_storage": ("Storage", "StorageUse"),
     "_sweep": ("Sweep",),
 }
 
@@ -76,7 +78,8 @@ __version__ = VERSION
 __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job", "LeptonError",
     "Map", "MapProgress", "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Schedule", "Service",
-    "ServiceStatus", "StoredObject", "Sweep", "Task", "TaskFailed", "apply_schedule", "attach", "cache_dir",
+    "ServiceStatus", "Storage", "StorageUse",
+    "StoredObject", "Sweep", "Task", "TaskFailed", "apply_schedule", "attach", "cache_dir",
     "checkpoint_dir", "csv", "deploy", "job", "lines", "log", "loguniform", "objects", "output_dir", "parquet",
     "randint", "run", "schedule", "schedules", "serve", "service", "services", "sweep", "task", "uniform",
 ]

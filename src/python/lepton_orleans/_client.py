@@ -8,6 +8,7 @@ from . import _settings
 from ._errors import LeptonError
 from ._http import Connection
 from ._job import Job, submit
+from ._storage import Storage, storage_of
 
 
 class Client:
@@ -42,6 +43,10 @@ class Client:
     def submit(self, spec: Mapping[str, Any], idempotency_key: str | None = None) -> Job:
         """Submits a job spec as it is."""
         return Job(self._connection, submit(self._connection, dict(spec), idempotency_key))
+
+    def storage(self, region: str | None = None) -> Storage:
+        """What teams, users and the 20 largest jobs store, in all regions or in one."""
+        return storage_of(self._connection.get("/api/v1/storage", region=region))
 
     def set_queue_state(self, name: str, state: Literal["open", "held", "closed"]) -> None:
         """Holds, closes or opens a queue or cohort in all regions. It takes the key of an admin."""

@@ -50,6 +50,15 @@ public sealed partial class FakeLepton
         return Task.FromResult(PageOf<FleetEvent>([.. Events], filter.Limit, filter.Cursor));
     }
 
+    public StorageReport Storage { get; set; } = new() { Regions = [], Teams = [], Users = [], Jobs = [] };
+
+    public Task<StorageReport> GetStorageAsync(
+        string? region = null, string? owner = null, CancellationToken cancel = default)
+    {
+        Fail();
+        return Task.FromResult(Storage);
+    }
+
     public Task<Page<DataSet>> ListDataSetsAsync(string? owner = null, CancellationToken cancel = default)
     {
         Fail();

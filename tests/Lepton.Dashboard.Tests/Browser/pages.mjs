@@ -6,6 +6,7 @@ const pages = {
   "/topology?node=us-east/n01": "Node details",
   "/timeline": "Attempts by node",
   "/datasets": "Data sets of the last 7 days",
+  "/storage": "Largest jobs",
   "/submit": "Dry run",
   "/jobs": "Jobs",
   [`/jobs/${saysHtml}`]: "Progress",

@@ -29,6 +29,7 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
         [typeof(ICoordinatorGrain)] = grains => grains.GetGrain<ICoordinatorGrain>(SignedInFleet.East).Wake(),
         [typeof(IDataUseGrain)] = grains => grains.GetGrain<IDataUseGrain>(0).Read(
             new SpentQuery { From = DateTimeOffset.UnixEpoch, To = DateTimeOffset.UtcNow }),
+        [typeof(IStorageGrain)] = grains => grains.GetGrain<IStorageGrain>(0).Read(null, null),
         [typeof(IEventGrain)] = grains => grains.GetGrain<IEventGrain>(0).List(new EventQuery()),
         [typeof(IFailureGrain)] = grains => grains.GetGrain<IFailureGrain>(0).Recent(),
         [typeof(IFleetGrain)] = grains => grains.GetGrain<IFleetGrain>(0).Key(),

@@ -19,6 +19,7 @@ import { Schedules } from "./pages/Schedules";
 import { ServicePage } from "./pages/ServicePage";
 import { Services } from "./pages/Services";
 import { Silos } from "./pages/Silos";
+import { Storage } from "./pages/Storage";
 import { TaskPage } from "./pages/TaskPage";
 import { Tasks } from "./pages/Tasks";
 import { Topology } from "./pages/Topology";
@@ -38,6 +39,8 @@ function pageOf(path: string) {
       return { title: "Timeline", page: <TimelinePage /> };
     case "datasets":
       return { title: "Data", page: <DataSets /> };
+    case "storage":
+      return { title: "Storage", page: <Storage /> };
     case "pools":
       return { title: "Pools", page: <Pools /> };
     case "submit":

@@ -5,6 +5,7 @@ export const places = [
   { group: "Fleet", title: "Topology", path: "/topology", key: "t" },
   { group: "Fleet", title: "Pools", path: "/pools", key: "p" },
   { group: "Fleet", title: "Data", path: "/datasets", key: "a" },
+  { group: "Fleet", title: "Storage", path: "/storage", key: "u" },
   { group: "Fleet", title: "Events", path: "/events", key: "e" },
   { group: "Work", title: "Submit a job", path: "/submit", key: "n" },
   { group: "Work", title: "Jobs", path: "/jobs", key: "j" },

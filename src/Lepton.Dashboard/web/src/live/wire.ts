@@ -82,6 +82,8 @@ export type WorldFigures = Schemas["WorldFigures"];
 
 export type QueueTotals = Schemas["QueueTotals"];
 export type DataSet = Schemas["DataSet"];
+export type StorageReport = Schemas["StorageReport"];
+export type StorageUse = Schemas["StorageUse"];
 export type Timeline = Schemas["FleetTimeline"];
 export type TimelineJob = Schemas["TimelineJob"];
 export type History = Schemas["FleetHistory"];

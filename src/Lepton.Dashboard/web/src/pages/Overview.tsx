@@ -52,6 +52,12 @@ function Whole({ fleet }: { fleet: Fleet }) {
 
   return (
     <>
+      {heard.filter((region) => region.diskFull).map((region) => (
+        <div key={region.region} className="notice bad" role="status">
+          <strong>{region.region} is short of space.</strong> {region.diskFull}{" "}
+          <Link href={`/storage?region=${region.region}`}>See who stores most.</Link>
+        </div>
+      ))}
       <Gpus regions={regions} />
       <div className="cards">
         <Card title="Running tasks" note={heard.length < regions.length && "in the regions that answer"}>{count(sum((r) => r.running))}</Card>

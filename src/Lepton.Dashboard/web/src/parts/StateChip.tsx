@@ -12,7 +12,7 @@ const looks: Record<string, Look> = {
   Failed: "bad", TimedOut: "bad", Rejected: "bad", Unreachable: "bad", Lost: "bad", StoreFailing: "bad",
   Foreign: "wait", Computing: "busy", Held: "busy", Idle: "wait", Free: "off", Broken: "bad", Quarantined: "bad", Degraded: "bad",
   Info: "off", Warning: "wait", Error: "bad", Dead: "off", ShuttingDown: "wait",
-  Starts: "good", Waits: "wait", Never: "bad",
+  Starts: "good", Waits: "wait", Never: "bad", DiskFull: "bad",
   Cancelled: "off", Proposed: "wait", Done: "good", Replaced: "off", Stalled: "wait",
   Updating: "busy", Failing: "bad", NotReady: "wait", OnHold: "wait", RolledBack: "bad", Current: "good",
   Closed: "wait", Canary: "busy", Ejected: "bad", Missed: "wait", Refused: "bad",
@@ -74,6 +74,7 @@ export function ServiceChip({ state }: { state: string }) {
 
 export function RegionChip({ region }: { region: Region }) {
   if (region.isDegraded && region.state !== "StoreFailing") return <StateChip state="Degraded" />;
+  if (region.state === "Ready" && region.diskFull) return <StateChip state="DiskFull" />;
   if (region.state === "Ready" && region.quarantinedUntil) return <StateChip state="Quarantined" />;
   return <StateChip state={region.state === "NoNodes" && region.isEvacuated ? "Evacuated" : region.state} />;
 }
