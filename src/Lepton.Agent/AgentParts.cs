@@ -89,6 +89,9 @@ internal sealed record AgentParts(
     /// <summary>The disk of the state folder, if the region is known to live on it too.</summary>
     public SharedDisk? SharedDisk { get; set; }
 
+    /// <inheritdoc cref="Transfers.RegionCopies.Limit"/>
+    public TimeSpan KeepFileWithin { get; set; } = Scheduling.StateMachines.Agents.AgentSettings.KeepFileWithin;
+
     /// <summary>Logs of attempts that are over, on their way to the region.</summary>
     public LeftLogs LeftLogs { get; } = new(StateFolder, Data, LogLimits, Log);
 

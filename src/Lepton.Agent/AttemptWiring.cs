@@ -67,7 +67,11 @@ internal static class AttemptWiring
             Progress = progress => reports.Fetches(attempt, progress),
         };
         var maps = new MapStaging(assignment, folder, staging, inputs, data, parts.Downloads);
-        var copies = new RegionCopies(assignment, data, parts.SharedDisk, parts.Deadline, clock);
+        var copies = new RegionCopies(assignment, data, parts.SharedDisk, parts.Deadline, clock)
+        {
+            Limit = parts.KeepFileWithin,
+            Reports = progress => reports.Fetches(attempt, progress),
+        };
         var metrics = new RunMetrics(folder, clock, task);
         var health = new AttemptHealth(assignment, folder, state, parts.Probes, parts.Checks, clock);
         var sessions = new AttemptSessions(
@@ -141,7 +145,8 @@ internal static class AttemptWiring
             log,
             new GrantedDevices(assignment, folder, parts.Devices, parts.MpsGrace),
             checkpoints,
-            new Outputs(assignment, folder, copies, node, state),
+            new Outputs(assignment, folder, copies, new(assignment, folder, staging), node, state),
+            copies,
             workingFiles,
             health,
             pauses,

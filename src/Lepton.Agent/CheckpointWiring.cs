@@ -34,7 +34,8 @@ internal static class CheckpointWiring
             ? new SharedFolder(assignment, folder, files, volume, new(assignment, copies, data), parts.Writers, clock)
             : null;
         var sender = new CheckpointSender(
-            assignment, folder, files, region, data, copies, parts.Cache, metrics, parts.Clock, reports);
+            assignment, folder, files, region, data, copies,
+            new(assignment, folder, copies, new(assignment, folder, staging)), parts.Cache, metrics, parts.Clock);
         var writes = new CheckpointWrites(assignment, folder, parts.Volumes, parts.Clock);
         var saves = new SaveReports(assignment.Attempt, folder, reports);
         var mayResume = run is { IsSetupOnly: false, Template.Map: null } && !run.Template.IsInteractive()

@@ -20,7 +20,8 @@ internal static class ProgressMap
         LastStepAt = view.Steps?.At,
         EstimatedEnd = view.End,
         StalledSince = view.StalledSince,
-        CheckpointTransfer = view.Transfer is not { } transfer ? null : new()
+        UploadWaits = view.Transfer?.Refusal,
+        CheckpointTransfer = view.Transfer is not { Refusal: null } transfer ? null : new()
         {
             Direction = transfer.Kind == TransferKind.CheckpointUpload ? "Upload" : "Download",
             Bytes = transfer.Bytes,

@@ -402,6 +402,11 @@ internal static class WireMap
             SizeBytes = a.SizeBytes,
             Executable = a.IsExecutable ? true : null,
             Lists = a.Listed > 0 ? a.Listed : null,
+            Link = a.Link,
+            Folder = a.IsFolder ? true : null,
+            Via = a.Via,
+            ViaTarget = a.ViaTarget,
+            Undeclared = a.IsUndeclared ? true : null,
         }),
     ];
 

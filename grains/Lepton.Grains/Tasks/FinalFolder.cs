@@ -35,7 +35,7 @@ internal sealed class FinalFolder(IRegionGateway gateway, IArtifactStore store, 
     public async Task<AttemptEnd?> AddTo(AttemptEnd end, TaskRow row)
     {
         // A program that was written for CHECKPOINT_DIR has chosen its outputs.
-        if (row.Run!.Template.CheckpointFolder is null && !end.Artifacts.IsDefaultOrEmpty) return end;
+        if (row.Run!.Template.CheckpointFolder is null && end.Artifacts.OrEmpty().Any(a => a.IsFile)) return end;
         try
         {
             var merged = MergedSets.Of(await SetsOf(row.Run, row.Current! with { End = end }));
@@ -101,7 +101,10 @@ internal sealed class FinalFolder(IRegionGateway gateway, IArtifactStore store, 
             outputs = await OutputList.Read(content, CancellationToken.None);
         }
 
-        var added = OutputList.Beside(files, [.. outputs.OrEmpty().Select(output => output.Name)]);
+        // An empty folder or a link to nothing hides no file.
+        var taken = files.SelectMany(file => CheckpointIndex.Above(file.Name)).ToHashSet();
+        outputs = outputs.OrEmpty().RemoveAll(output => !output.IsFile && taken.Contains(output.Name));
+        var added = OutputList.Beside(files, [.. outputs.Select(output => output.Name)]);
         ImmutableArray<ArtifactRef> all = [.. outputs.OrEmpty(), .. added.OrderBy(f => f.Name, StringComparer.Ordinal)];
         if (all.Length <= OutputList.InRecordAtMost) return all;
 

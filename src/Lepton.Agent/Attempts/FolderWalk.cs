@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Agent.Attempts;
 
-/// <summary>Makes the <see cref="LeftList"/> of a folder, at any depth and with hidden files. It is used once.</summary>
+/// <summary>Makes the <see cref="LeftList"/> of a folder, with its hidden files. It is used once.</summary>
 /// <param name="top">The folder.</param>
 /// <param name="within">The folders of the task. Nothing else is read.</param>
 internal sealed class FolderWalk(string top, IReadOnlyList<string> within)
@@ -91,13 +91,12 @@ internal sealed class FolderWalk(string top, IReadOnlyList<string> within)
                 break;
             case FileKind.Link when _top.LinkTarget(name) is { } text:
                 var inside = text.StartsWith('/') ? LeadsTo(name, text) : null;
-                var target = inside is null ? text : Path.GetRelativePath(Path.GetDirectoryName($"/{name}")!, $"/{inside}");
+                var target = inside is null ? text : Path.GetRelativePath($"/{above.Entry.Name}", $"/{inside}");
                 if (FollowsLinks) _links.Enqueue(new(entry with { Target = target }, above));
                 else _entries.Add(entry with { Target = target });
                 break;
             case FileKind.Pipe or FileKind.Socket or FileKind.CharacterDevice or FileKind.BlockDevice:
-                var kind = state.Kind switch { FileKind.Pipe => "named pipe", FileKind.Socket => "socket", _ => "device" };
-                _leftOut.Add(new(name, $"a {kind}"));
+                _leftOut.Add(new(name, "a pipe, socket or device"));
                 break;
         }
     }
@@ -110,7 +109,8 @@ internal sealed class FolderWalk(string top, IReadOnlyList<string> within)
             : null;
         var entry = new LeftEntry(link.Name, state) { Via = via };
         var isEndless = place.IsIn(state) || (_copies > CopiesAtMost && _seen.Contains((state.Device, state.Inode)));
-        if (state.Kind == FileKind.Folder && !isEndless) _folders.Enqueue(new(entry, place.Above) { IsBehindLink = true });
+        var enters = state.Kind == FileKind.Folder && !isEndless;
+        if (enters) _folders.Enqueue(new(entry, place.Above) { IsBehindLink = true });
         else _entries.Add(entry.IsFile ? entry : link);
     }
 

@@ -43,11 +43,17 @@ internal sealed record LeftList(IReadOnlyList<LeftEntry> Entries, IReadOnlyList<
     /// <summary>Names what is left out, and why. Null if nothing is.</summary>
     public string? Note => LeftOut.Count == 0 ? null : string.Join(
         "; ",
-        LeftOut.GroupBy(one => one.Why, one => one.Name).Select(same => $"{same.Key}: {OutputFiles.Listing([.. same])}"));
+        from one in LeftOut
+        group one.Name by one.Why into same
+        select $"{same.Key}: {OutputFiles.Listing([.. same])}");
 
     /// <summary>Everything in the output folder. A link into the task's folders counts as what it leads to.</summary>
     public static LeftList OfOutputs(AttemptFolder folder) =>
-        new FolderWalk(folder.Out, folder.OfTask) { FollowsLinks = true }.List();
+        new FolderWalk(folder.Out, folder.OfTask)
+        {
+            FollowsLinks = true,
+            IsOfLepton = name => name is ".workspace" or ".notebook" or ".notebook-draft" or ".notebooks-draft",
+        }.List();
 
     /// <summary>What is new or changed in the working folder, without what can be made again.</summary>
     /// <remarks>Times alone would not tell, because programs copy and unpack files with their old times.</remarks>

@@ -1,4 +1,3 @@
-using Lepton.Agent.Data;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Attempts;
@@ -13,30 +12,25 @@ internal static class WorkOutputs
     /// <param name="folder">Of an attempt that writes no more.</param>
     /// <param name="lacking">Patterns of which the output folder has nothing.</param>
     public static IReadOnlyList<string> Adopt(AttemptFolder folder, IReadOnlyList<string> lacking) =>
-        [.. Find(folder, lacking).Where(name => IsLinked(folder, name))];
+        [.. Find(folder, lacking).Select(file => file.Name).Where(name => IsLinked(folder, name))];
 
     /// <summary>The files of the working folder that the patterns name and that the attempt has written.</summary>
-    public static IReadOnlyList<string> Find(AttemptFolder folder, IReadOnlyList<string> lacking)
+    public static IReadOnlyList<LeftEntry> Find(AttemptFolder folder, IReadOnlyList<string> lacking)
     {
         // A pattern like '*' means the output folder: here it would take the program itself along.
         var patterns = lacking.Where(p => p.Any(char.IsLetterOrDigit)).ToList();
         if (patterns.Count == 0) return [];
-        var work = new TaskFolder(folder.Work, folder.OfTask);
-        var found = OutputFiles.Choose(work.Read(), patterns).Names;
-        return [.. found.Where(n => !RawName.HasBytes(n) && IsOfRun(work, n, folder.BeganAt))];
-    }
+        var work = new FolderWalk(folder.Work, folder.OfTask) { FollowsLinks = true }.List();
+        var (named, beganAt) = (OutputFiles.Choose(work, patterns).Named, folder.BeganAt);
 
-    /// <summary>Files that the task brought along keep their times: they are no results.</summary>
-    private static bool IsOfRun(TaskFolder work, string name, long? beganAt)
-    {
-        try
-        {
-            return work.StateOf(name).WrittenAt >= beganAt;
-        }
-        catch (IOException)
-        {
-            return false;
-        }
+        // Files that the task brought along keep their times: they are no results.
+        return
+        [
+            .. from file in work.Entries
+               where file.IsFile && named.Contains(file.Name) && !RawName.HasBytes(file.Name)
+               where file.State.WrittenAt >= beganAt
+               select file with { Via = null },
+        ];
     }
 
     private static bool IsLinked(AttemptFolder folder, string name)

@@ -43,6 +43,9 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Its spec says that it saves, so a folder that stays empty is worth a search.</summary>
     private bool IsMeantToSave => assignment.Run.Template.CheckpointEvery is not null;
 
+    /// <summary>The region lacks the folder as the program has left it.</summary>
+    public bool IsUnsent { get; private set; }
+
     private bool IsMember => assignment.Run.Gang is not null;
 
     private CheckpointUploads Uploads { get; } = new(sender, reports, assignment.Run.Gang is not null);
@@ -224,9 +227,9 @@ internal sealed class AttemptCheckpoints(
                 ? $"the agent had to leave before region '{region}' had all of it"
                 : failure.Message);
 
-            // The program's own folder holds its result, which is lost with the attempt.
-            var isResultLost = isSuccess && assignment.Run.Template.CheckpointFolder is not null;
-            if (isResultLost) end = end with { Cause = AttemptEndCause.Internal };
+            // The folder may hold the result of the program. Of a shared one, the first member keeps the files.
+            IsUnsent = Shared is not { IsFirst: false };
+            if (isSuccess) end = end with { Cause = AttemptEndCause.Internal };
         }
 
         _writtenAt = state.WrittenAt ?? _writtenAt;

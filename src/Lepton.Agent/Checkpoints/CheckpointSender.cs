@@ -10,7 +10,6 @@ using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
-using Lepton.Scheduling.StateMachines.Agents;
 
 namespace Lepton.Agent.Checkpoints;
 
@@ -22,15 +21,14 @@ internal sealed class CheckpointSender(
     RegionId region,
     IRegionData data,
     RegionCopies copies,
+    OutputsSoFar outputsSoFar,
     DataCache cache,
     RunMetrics metrics,
-    TimeProvider clock,
-    IAttemptReports reports)
+    TimeProvider clock)
 {
     private readonly IRegionData _data = data.For(assignment.Run.Tenant);
     private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Kept)> _sent = [];
     private readonly HashSet<string> _overwritten = new(StringComparer.Ordinal);
-    private OutputsSoFar? _outputs;
     private CheckpointIndex? _index;
     private FolderShape _shape = FolderShape.None;
     private bool _knowsRestored;
@@ -77,6 +75,9 @@ internal sealed class CheckpointSender(
     public bool MayHaveMissed(CheckpointSet set) => _sent.Values.Any(sent => sent.State == default)
         || (set.Manifest is null && !FolderShape.Of(folder).IsLike(_shape));
 
+    public bool HasOutputs() =>
+        !assignment.Run.Template.Outputs.IsDefaultOrEmpty || LeftList.OfOutputs(folder).Entries.Count > 0;
+
     /// <summary>Whether the program has overwritten a file of the set before it was uploaded.</summary>
     public bool HasLost(SetSnapshot snapshot) => snapshot.Set.Parts.IntersectBy(snapshot.Overwritten, part => part.Name)
         .Any(part => !IsSent(part));
@@ -94,8 +95,7 @@ internal sealed class CheckpointSender(
         var files = new CheckpointFile[set.Parts.Count];
         var changed = _index is null && !assignment.Run.Resumes ? 0
             : set.Parts.Where(p => !IsSent(p)).Sum(p => p.State.SizeBytes);
-        var meter = new TransferMeter(
-            TransferKind.CheckpointUpload, clock, progress => reports.Fetches(assignment.Attempt, progress));
+        var meter = new TransferMeter(TransferKind.CheckpointUpload, clock, copies.Tell);
 
         // A file with several names is read once.
         var names = Enumerable.Range(0, files.Length).GroupBy(i => (set.Parts[i].State, set.Parts[i].Sha256))
@@ -211,13 +211,12 @@ internal sealed class CheckpointSender(
 
     private async Task<string> SendIndex(CheckpointIndex set, bool hasOutputs, CancellationToken cancel)
     {
-        _outputs ??= new(assignment, folder, (name, path, stop) => Patiently(c => copies.Put(name, path, c), stop));
-        var outputs = hasOutputs ? await _outputs.Send(Earlier, cancel) : [];
+        var outputs = hasOutputs ? await outputsSoFar.Send(Earlier, cancel) : [];
         var values = metrics.Values;
         var whole = outputs.Count + values.Length == 0 && set.Progress is null
             ? set
             : set with { Outputs = outputs, Metrics = values, Task = assignment.Attempt.Task.Index };
-        var index = Encoding.UTF8.GetBytes(AgentJson.Write(whole));
+        var index = OutputList.Readable(Encoding.UTF8.GetBytes(AgentJson.Write(whole)));
         var reference = await Patiently(c => _data.PutCheckpoint(index, Residency, c), cancel);
         _index = set;
         return CheckpointIndex.Reference(region, reference.Sha256);
@@ -304,10 +303,6 @@ internal sealed class CheckpointSender(
         return await Patiently(c => _data.Put(name, path, Residency, c), cancel);
     }
 
-    private Task<T> Patiently<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) => Patience.Try(
-        AgentSettings.KeepFileWithin,
-        call,
-        cancel,
-        static failure => failure is StoreUnavailableException,
-        copies.IsInOutage);
+    private Task<T> Patiently<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) =>
+        copies.Patiently(call, cancel);
 }

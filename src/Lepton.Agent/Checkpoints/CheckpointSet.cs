@@ -25,7 +25,6 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
 {
     public const string ManifestName = CheckpointIndex.ManifestName;
 
-    private const int FilesAtMost = 100_000;
     private const int ManifestBytesAtMost = 32 << 20;
 
     /// <summary>A file that was written to after the manifest is of a later set; null: none is.</summary>
@@ -56,10 +55,9 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     public static List<CheckpointPart> AllFiles(AttemptFolder folder, bool skipsGone = false)
     {
         var files = new TaskFolder(folder.Checkpoint, folder.OfTask) { IsShared = folder.Shared is not null };
-        var parts = files.Read(withStates: true).Where(entry => skipsGone ? entry.State is { } : entry.Why is null)
+        return files.Read(withStates: true).Where(entry => skipsGone ? entry.State is { } : entry.Why is null)
             .Select(entry => new CheckpointPart(entry.Name, entry.State ?? files.StateOf(entry.Name)))
             .OrderBy(part => part.Name, StringComparer.Ordinal).ToList();
-        return parts.Count > FilesAtMost ? throw TooMany(parts.Count) : parts;
     }
 
     /// <summary>Null: it is a manifest of something else, and a file like any other.</summary>
@@ -73,7 +71,6 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         if (Parsed(bytes) is not var (step, names, hashes)) return null;
         var parts = FilesOf(names, files, top)
             .Select(n => new CheckpointPart(n, Named(files, n), hashes.GetValueOrDefault(n))).ToList();
-        if (parts.Count > FilesAtMost) throw TooMany(parts.Count);
         var newest = Math.Max(written.WrittenAt, written.ChangedAt);
         var newer = parts.Find(p => p.Sha256 is null && p.State.WrittenAt > newest);
         return new CheckpointSet(step, parts, bytes) { NewerThanManifest = newer.Name };
@@ -133,7 +130,6 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         }
 
         var names = listed.EnumerateArray().Select(Text).Where(f => f != ManifestName).Distinct().ToList();
-        if (names.Count > FilesAtMost) throw TooMany(names.Count);
         var wrong = names.Find(n => n.Length == 0 || Path.IsPathRooted(n) || n.Split('/').Contains(".."));
         if (wrong is not null)
         {
@@ -149,7 +145,4 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     }
 
     private static string Text(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
-
-    private static InvalidDataException TooMany(int count) =>
-        new($"it has {count} files, at most {FilesAtMost} are kept. Pack them");
 }

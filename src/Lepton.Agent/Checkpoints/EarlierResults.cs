@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
 using Lepton.Contracts;
+using Lepton.Linux;
 using Lepton.Model;
 
 namespace Lepton.Agent.Checkpoints;
@@ -29,5 +30,15 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
         return new([.. outputs], index.Metrics ?? []) { Progress = index.Progress };
     }
 
-    public IReadOnlyList<ArtifactRef> Beside(IReadOnlyList<string> later) => OutputList.Beside(Outputs, later);
+    /// <summary>What stays of the earlier outputs and of the later ones. An empty folder replaces nothing.</summary>
+    public (List<ArtifactRef> Earlier, List<LeftEntry> Later) Beside(IReadOnlyList<LeftEntry> later)
+    {
+        var replacing = later.Where(one => one.State.Kind != FileKind.Folder).Select(one => one.Name);
+        var earlier = OutputList.Beside(Outputs, [.. replacing]);
+        var taken = earlier.SelectMany(one => CheckpointIndex.Above(one.Name)).ToHashSet();
+        var files = earlier.Where(one => !one.IsFolder).Select(one => one.Name).ToHashSet();
+        return (earlier, [.. later.Where(one => !taken.Contains(one.Name) && !IsBelowFile(one))]);
+
+        bool IsBelowFile(LeftEntry entry) => CheckpointIndex.Above(entry.Name).Any(files.Contains);
+    }
 }

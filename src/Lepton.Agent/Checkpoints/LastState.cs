@@ -42,8 +42,7 @@ internal sealed class LastState(
             }
             else if (isSave || (!(set.Parts is [] && await SendHeld(end, cancel)) && IsWorthResuming(set, end)))
             {
-                var hasOutputs = !run.Template.Outputs.IsDefaultOrEmpty;
-                if (isSave || hasOutputs || HasMore(set)) await Use(set, isSave, end, cancel);
+                if (isSave || sender.HasOutputs() || HasMore(set)) await Use(set, isSave, end, cancel);
                 used = set;
             }
             else if (set is { Parts: [], Logs: [] } || (set.Manifest is null && !HasMore(set)))

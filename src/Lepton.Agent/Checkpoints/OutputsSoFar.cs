@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
@@ -8,50 +9,55 @@ using Lepton.Model;
 namespace Lepton.Agent.Checkpoints;
 
 /// <summary>
-/// Sends the declared outputs that an attempt has written so far. They belong to its checkpoint, because a task that
-/// resumes from there does not write them again.
+/// Sends the outputs that an attempt has written so far. They belong to its checkpoint, because a task that resumes
+/// from there does not write them again.
 /// </summary>
-/// <param name="put">Stores the file of a name and a path in the region.</param>
 internal sealed class OutputsSoFar(
-    Assignment assignment, AttemptFolder folder, Func<string, string, CancellationToken, Task<ArtifactRef>> put)
+    Assignment assignment, AttemptFolder folder, RegionCopies copies, SecretFiles secrets)
 {
     private const int AtATime = 4;
 
-    private readonly ConcurrentDictionary<string, (FileState State, CheckpointFile File)> _sent = [];
+    private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Content)> _sent = [];
 
     public async Task<IReadOnlyList<CheckpointFile>> Send(EarlierResults earlier, CancellationToken cancel)
     {
-        if (assignment.Run.Template.Outputs is not { IsDefaultOrEmpty: false } declared) return [];
-        var (output, work) = (new TaskFolder(folder.Out, folder.OfTask), new TaskFolder(folder.Work, folder.OfTask));
-        var chosen = OutputFiles.Choose(output.Read(), declared);
-        var files = chosen.Names.Select(name => (Name: name, Folder: output))
-            .UnionBy(WorkOutputs.Find(folder, chosen.Lacking).Select(name => (Name: name, Folder: work)), f => f.Name);
+        var (task, left) = (assignment.Run.Template, LeftList.OfOutputs(folder));
+        var chosen = OutputFiles.Choose(left, task.Outputs.OrEmpty());
+        var fresh = left.Entries.Where(one => chosen.IsUndeclared(task, one.Name) && !IsSent(one.Name, one.State));
+        var secret = await secrets.Among(folder.Out, [.. fresh], cancel);
+        var files = left.Entries.Where(one => !secret.Contains(one.Name)).Select(one => (Entry: one, Top: folder.Out))
+            .UnionBy(WorkOutputs.Find(folder, chosen.Lacking).Select(one => (one, folder.Work)), f => f.Item1.Name);
 
-        var kept = new ConcurrentBag<CheckpointFile>();
+        var kept = new ConcurrentDictionary<LeftEntry, ArtifactRef>();
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtATime, CancellationToken = cancel };
         await Parallel.ForEachAsync(files, options, async (file, c) =>
         {
-            if (await Send(file.Folder, file.Name, c) is { } sent) kept.Add(sent);
+            var (entry, top) = file;
+            var content = entry.IsFile ? await Send(new(top, folder.OfTask), entry.Name, c) : await copies.Empty(c);
+            if (content is not null) kept[entry] = entry.With(content);
         });
-        var before = earlier.Beside([.. kept.Select(file => file.Name)]).Select(FileOf);
-        return [.. kept.Concat(before).OrderBy(file => file.Name, StringComparer.Ordinal)];
+        var (before, own) = earlier.Beside([.. kept.Keys]);
+        var all = own.Select(entry => kept[entry]).Concat(before);
+        return [.. all.Select(OutputList.InCheckpoint).OrderBy(file => file.Name, StringComparer.Ordinal)];
     }
 
+    private bool IsSent(string name, FileState state) => _sent.TryGetValue(name, out var sent) && sent.State == state;
+
     /// <returns>Null if the task has removed the file meanwhile.</returns>
-    private async Task<CheckpointFile?> Send(TaskFolder files, string name, CancellationToken cancel)
+    private async Task<ArtifactRef?> Send(TaskFolder files, string name, CancellationToken cancel)
     {
         try
         {
             using var held = files.Hold(name, out var state);
-            if (!_sent.TryGetValue(name, out var sent) || sent.State != state)
+            if (!IsSent(name, state))
             {
                 // A write to a mapped file need not change its time, so a file that is open is read again.
                 using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
                 var known = FileCalls.IsBeingWritten(open) ? default : state;
-                _sent[name] = sent = (known, FileOf(await put(name, FileCalls.PathOf(held), cancel)));
+                _sent[name] = (known, await copies.Patiently(c => copies.Put(name, FileCalls.PathOf(held), c), cancel));
             }
 
-            return sent.File with { IsExecutable = state.IsExecutable };
+            return _sent[name].Content;
         }
         catch (FileNotFoundException)
         {
@@ -60,10 +66,7 @@ internal sealed class OutputsSoFar(
         catch (IOException)
         {
             // A file that is rewritten all the time must not keep the checkpoint from being saved.
-            return _sent.TryGetValue(name, out var before) ? before.File : null;
+            return _sent.TryGetValue(name, out var before) ? before.Content : null;
         }
     }
-
-    private static CheckpointFile FileOf(ArtifactRef output) =>
-        new(output.Name, output.Sha256, output.SizeBytes) { IsExecutable = output.IsExecutable };
 }

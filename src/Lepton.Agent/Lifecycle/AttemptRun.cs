@@ -7,6 +7,7 @@ using Lepton.Agent.Processes;
 using Lepton.Agent.Runners;
 using Lepton.Agent.Sessions;
 using Lepton.Agent.Stalls;
+using Lepton.Agent.Transfers;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Tasks;
 using Microsoft.Extensions.Logging;
@@ -33,6 +34,7 @@ internal sealed class AttemptRun(
     GrantedDevices devices,
     AttemptCheckpoints checkpoints,
     Outputs outputs,
+    RegionCopies copies,
     WorkingFiles workingFiles,
     AttemptHealth health,
     AttemptPauses pauses,
@@ -154,6 +156,7 @@ internal sealed class AttemptRun(
             // The results of the member that ends its gang count, even if another one has failed meanwhile.
             var mayFinish = why == AskMemberEnd.Why && EndsGang == true;
             if ((_isKeeping && !mayFinish) || isAtOnce) _hurried.CancelAfter(s_keepInHurry);
+            if (!mayFinish && cause != AttemptEndCause.StoppedEarly) copies.Insists = false;
         }
         _stopped.Cancel();
     }
@@ -346,6 +349,12 @@ internal sealed class AttemptRun(
 
         // After an end for disk space its files are gone, and a copy in the region would take the same space again.
         if (!_tookTheDisk) end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
+        copies.Insists = false;
+        if (!_tookTheDisk && outputs.SetAside(checkpoints.IsUnsent) is { } where)
+        {
+            end = end with { Message = Joined(end.Message, where) };
+        }
+
         if (!_tookTheDisk && !hasNoResults) end = await WithWorkingFiles(end);
         return await hooks.Finish(end with { LogBytes = await logBytes });
     }
@@ -384,6 +393,11 @@ internal sealed class AttemptRun(
         isOrderly |= seen.ChildrenEndedInOrder;
         // A program that saves to a full disk leaves a truncated checkpoint.
         isOrderly = isOrderly && (exit == 0 || !health.HadDiskFault(startedAt));
+        lock (_gate)
+        {
+            copies.Insists = (_stop?.Cause ?? end.Cause) is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly;
+        }
+
         await checkpoints.Exited(end, isOrderly);
         var isContinued = MayResume(end.Cause) || (assignment.Run.Template.IsWorkspace()
             && end.Cause is AttemptEndCause.Completed or AttemptEndCause.Cancelled);
@@ -431,13 +445,7 @@ internal sealed class AttemptRun(
     {
         using var keeping = TimeToKeep(end);
         lock (_gate) _isKeeping = true;
-        var kept = await outputs.Keep(end, keeping.Token);
-
-        // An attempt that was interrupted is followed by one that writes them again.
-        var isFinished = end.Cause is AttemptEndCause.Completed or AttemptEndCause.ExitNonZero
-            or AttemptEndCause.TimedOut or AttemptEndCause.OutOfMemory;
-        var where = isFinished && !_tookTheDisk ? outputs.SetAside() : null;
-        return where is null ? kept : kept with { Message = Joined(kept.Message, where) };
+        return await outputs.Keep(end, keeping.Token);
     }
 
     /// <summary>Only the watch over devices stops an attempt for its memory; the kernel ends it by itself.</summary>

@@ -10,28 +10,27 @@ namespace Lepton.Agent.Lifecycle;
 
 /// <summary>Uploads files that an attempt has left, and notes those that fail.</summary>
 /// <param name="noun">What messages call one of the files.</param>
-/// <param name="isResult">The files may be published.</param>
-internal sealed class FileUpload(AttemptFolder folder, RegionCopies copies, string noun, bool isResult)
+/// <param name="isPublished">Whether the file of a name may be published; null: none may.</param>
+internal sealed class FileUpload(
+    AttemptFolder folder, RegionCopies copies, string noun, Func<string, bool>? isPublished = null)
 {
     /// <summary>Sentences about single files in one message.</summary>
-    public const int ToldAtMost = 5;
+    private const int ToldAtMost = 5;
 
     /// <summary>Files sent at a time.</summary>
     private const int AtATime = 4;
 
-    /// <summary>How long a region that answers heartbeats may refuse files before the upload fails.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
-
     /// <summary>Sentences about what could not be kept.</summary>
     public List<string> Lost { get; } = [];
 
-    /// <summary>The files that the region has not taken in time.</summary>
+    /// <summary>The entries that the region does not have.</summary>
     public IReadOnlyList<string> Unsent { get; private set; } = [];
 
     /// <param name="from">One of the task's folders.</param>
     public async Task<ImmutableArray<ArtifactRef>> Send(
-        string from, IReadOnlyList<string> names, CancellationToken cancel)
+        string from, IReadOnlyList<LeftEntry> entries, CancellationToken cancel)
     {
+        var names = entries.Select(entry => entry.Name).ToList();
         if (names.Count == 0) return [];
         var files = new TaskFolder(from, folder.OfTask);
         var (sent, failures) = (new ArtifactRef?[names.Count], new string?[names.Count]);
@@ -43,8 +42,9 @@ internal sealed class FileUpload(AttemptFolder folder, RegionCopies copies, stri
             {
                 try
                 {
-                    using var held = files.Hold(names[i], out var state);
-                    sent[i] = await Put(names[i], FileCalls.PathOf(held), c) with { IsExecutable = state.IsExecutable };
+                    using var held = entries[i].IsFile ? files.Hold(names[i], out _) : null;
+                    var content = held is null ? copies.Empty(c) : Put(names[i], FileCalls.PathOf(held), c);
+                    sent[i] = entries[i].With(await content);
                 }
                 catch (Exception failure) when (IsOfThisFile(failure))
                 {
@@ -65,10 +65,10 @@ internal sealed class FileUpload(AttemptFolder folder, RegionCopies copies, stri
         Lost.AddRange(failures.OfType<string>().Take(ToldAtMost));
         var more = failures.Count(failure => failure is not null) - ToldAtMost;
         if (more > 0) Lost.Add($"{more} more {noun}s could not be kept");
+        Unsent = [.. names.Where((_, i) => sent[i] is null)];
         if (gaveUp is null) return kept;
         var which = kept.Length == 0 ? "the" : $"{names.Count - kept.Length} of {names.Count}";
         Lost.Add($"{which} {noun}s could not be kept: {gaveUp}");
-        Unsent = [.. names.Where((_, i) => sent[i] is null)];
         return kept;
     }
 
@@ -79,7 +79,7 @@ internal sealed class FileUpload(AttemptFolder folder, RegionCopies copies, stri
         var file = Path.Combine(folder.Path, name);
         try
         {
-            await File.WriteAllBytesAsync(file, OutputList.Write(kept), cancel);
+            await File.WriteAllBytesAsync(file, OutputList.Readable(OutputList.Write(kept)), cancel);
 
             // Under this name, a list stays in the silo's own folder.
             var list = await Put(OutputList.Name, file, cancel);
@@ -95,12 +95,8 @@ internal sealed class FileUpload(AttemptFolder folder, RegionCopies copies, stri
         }
     }
 
-    private Task<ArtifactRef> Put(string name, string path, CancellationToken cancel) => Patience.Try(
-        s_patience,
-        c => isResult ? copies.PutResult(name, path, c) : copies.Put(name, path, c),
-        cancel,
-        static failure => failure is StoreUnavailableException,
-        copies.IsInOutage);
+    private Task<ArtifactRef> Put(string name, string path, CancellationToken cancel) => copies.Patiently(
+        c => isPublished?.Invoke(name) == true ? copies.PutResult(name, path, c) : copies.Put(name, path, c), cancel);
 
     /// <summary>Others may be kept all the same.</summary>
     private static bool IsOfThisFile(Exception failure) =>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
-using Lepton.Agent.Data;
 using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Linux;
@@ -10,29 +9,29 @@ using Lepton.Model;
 namespace Lepton.Agent.Lifecycle;
 
 /// <summary>
-/// Keeps what an attempt left in its output folder, however it ended. What its spec declares and is not there fails an
-/// attempt that exited with 0 as <see cref="AttemptEndCause.Internal"/>: "exit non-zero" would be a lie, and such an
-/// end is not retried by default. What is there is kept all the same.
+/// Keeps all that an attempt left in its output folder, however it ended. What its spec declares and is not there, or
+/// what does not reach the region, fails an attempt that exited with 0 as <see cref="AttemptEndCause.Internal"/>:
+/// "exit non-zero" would be a lie, and such an end is not retried by default.
 /// </summary>
 internal sealed class Outputs(
-    Assignment assignment, AttemptFolder folder, RegionCopies copies, NodeId node, string stateFolder)
+    Assignment assignment, AttemptFolder folder, RegionCopies copies, SecretFiles secrets, NodeId node,
+    string stateFolder)
 {
-    private const int ToldAtMost = FileUpload.ToldAtMost;
+    /// <summary>Where the files of a checkpoint that the region lacks appear among those that stay on the node.</summary>
+    private const string UnsentCheckpoint = "unsent-checkpoint";
 
-    /// <summary>A spec without <c>outputs</c> keeps its output folder up to these sizes.</summary>
-    private const long UndeclaredFiles = 1000, UndeclaredBytes = 1L << 30;
-
-    private OutputFiles _files = OutputFiles.None;
-    private IReadOnlyList<string> _fromWork = [];
-    private IReadOnlyList<string> _unsent = [];
+    private LeftList _left = LeftList.None;
+    private OutputFiles _files = new([], [], []);
+    private IReadOnlyList<string> _fromWork = [], _shrunk = [];
     private IReadOnlyList<ArtifactRef> _inherited = [];
-    private IReadOnlyList<string> _shrunk = [];
+    private List<LeftEntry> _unsent = [];
 
     /// <summary>The declared outputs that were taken from the working folder.</summary>
     public IReadOnlyList<string> FromWork => _fromWork;
 
-    private ImmutableArray<string> Declared =>
-        assignment.Run.Template.Outputs is { IsDefault: false } declared ? declared : [];
+    private TaskTemplate Template => assignment.Run.Template;
+
+    private ImmutableArray<string> Declared => Template.Outputs.OrEmpty();
 
     /// <summary>
     /// The processes of a gang have one result, and the first of them writes it: so do PyTorch's and those of MPI.
@@ -45,10 +44,12 @@ internal sealed class Outputs(
     /// <param name="earlier">What earlier attempts wrote. It counts unless a later file has the same name.</param>
     public void Look(bool isEmpty, EarlierResults earlier)
     {
-        if (isEmpty && Declared.IsEmpty) return;
-        _files = Choose();
+        if (isEmpty && Declared.IsEmpty && earlier.Outputs.IsEmpty) return;
+        _left = LeftList.OfOutputs(folder);
+        _files = OutputFiles.Choose(_left, Declared, MayLack);
         _fromWork = WorkOutputs.Adopt(folder, _files.Lacking);
-        if (_fromWork.Count > 0) _files = Choose();
+        if (_fromWork.Count > 0) _left = LeftList.OfOutputs(folder);
+        if (_fromWork.Count > 0) _files = OutputFiles.Choose(_left, Declared, MayLack);
         if (!earlier.Outputs.IsEmpty) Inherit(earlier);
         folder.AddToLog([.. _files.Missing, .. Notes()]);
     }
@@ -58,67 +59,79 @@ internal sealed class Outputs(
     /// <param name="cancel">The time for keeping is over.</param>
     public async Task<AttemptEnd> Keep(AttemptEnd end, CancellationToken cancel)
     {
+        var secret = await secrets.Among(folder.Out, [.. _left.Entries.Where(one => IsUndeclared(one.Name))], cancel);
         var isResult = end.Cause is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly;
-        var upload = new FileUpload(folder, copies, "output", isResult);
-        var kept = await upload.Send(folder.Out, _files.Names, cancel);
-        if (_inherited.Count > 0) kept = [.. kept.Concat(_inherited).OrderBy(a => a.Name, StringComparer.Ordinal)];
+        var upload = new FileUpload(folder, copies, "output", name => isResult && !IsUndeclared(name));
+
+        // What later steps need comes first, in case the time is short.
+        var wanted = _left.Entries.Where(one => !secret.Contains(one.Name)).OrderBy(one => IsUndeclared(one.Name));
+        var sent = await upload.Send(folder.Out, [.. wanted], cancel);
+        ImmutableArray<ArtifactRef> kept =
+        [
+            .. sent.Concat(_inherited).Select(one => one with { IsUndeclared = IsUndeclared(one.Name) })
+                .OrderBy(one => one.Name, StringComparer.Ordinal),
+        ];
         if (kept.Length > OutputList.InRecordAtMost)
         {
             var patterns = Declared.Select(p => new OutputPattern(p)).ToList();
-            var first = kept.OrderByDescending(a => patterns.Exists(p => p.Names(a.Name)));
+            var first = kept.OrderByDescending(a => patterns.Exists(p => p.Names(a.Name))).ThenBy(a => a.IsUndeclared);
             kept = await upload.WithList(OutputList.Name, kept, [.. first.Take(OutputList.InRecordAtMost - 1)], cancel);
         }
 
-        _unsent = upload.Unsent;
+        var unsent = upload.Unsent.ToHashSet();
+        _unsent = [.. _left.Entries.Where(one => unsent.Contains(one.Name))];
         var isDone = end.Cause == AttemptEndCause.Completed;
         List<string> failures = isDone ? [.. _files.Missing, .. upload.Lost] : upload.Lost;
-        var notes = isDone && _files.Missing.Count > 0 ? [] : Notes();       // what is missing tells what is there, too
+        List<string> notes = isDone && _files.Missing.Count > 0 ? [] : [.. Notes()];    // what is missing tells the rest
+        if (secret.Count > 0) notes.Add($"not uploaded, as it may hold a secret: {OutputFiles.Listing([.. secret])}");
+        var hasFailed = failures.Count > 0 || _left.LeftOut.Any(one => one.IsLoss && !IsUndeclared(one.Name));
         string[] said = [end.Message, .. failures, .. notes];
         return end with
         {
-            Cause = isDone && failures.Count > 0 && !Declared.IsEmpty ? AttemptEndCause.Internal : end.Cause,
+            Cause = isDone && hasFailed ? AttemptEndCause.Internal : end.Cause,
             Message = string.Join("; ", said.Where(s => s.Length > 0)),
             Artifacts = kept,
         };
     }
 
-    /// <summary>Lets what the region did not take in time stay on this machine. Says where; null: nothing.</summary>
-    public string? SetAside() =>
-        _unsent.Count > 0 && UnsentOutputs.SetAside(stateFolder, folder, _unsent) is { } at
+    /// <summary>Lets what the region has not taken stay on this machine. Says where; null: nothing.</summary>
+    /// <param name="withCheckpoint">The region lacks the last state of the checkpoint folder too.</param>
+    public string? SetAside(bool withCheckpoint)
+    {
+        if (withCheckpoint) AddCheckpoint();
+        var names = _unsent.Select(one => one.Name);
+        return _unsent.Count > 0 && UnsentOutputs.SetAside(stateFolder, folder, names) is { } at
             ? $"outputs that were not sent stay on {node} for {UnsentOutputs.Days} days, in {at}"
             : null;
-
-    private void Inherit(EarlierResults earlier)
-    {
-        var (own, files) = (_files.Names.ToHashSet(StringComparer.Ordinal), new TaskFolder(folder.Out, folder.OfTask));
-        _inherited = earlier.Beside(_files.Names);
-        _shrunk = [.. earlier.Outputs.Where(o => own.Contains(o.Name) && IsShorter(files, o)).Select(o => o.Name)];
-        FolderEntry[] all = [.. files.Read(), .. _inherited.Select(o => new FolderEntry(o.Name))];
-        _files = _files with { Missing = OutputFiles.Choose(all, Declared, MayLack).Missing };
     }
 
-    private static bool IsShorter(TaskFolder files, ArtifactRef old) => SizeOf(files, old.Name) < old.SizeBytes;
-
-    private static long? SizeOf(TaskFolder files, string name)
+    private void AddCheckpoint()
     {
         try
         {
-            return files.StateOf(name).SizeBytes;
+            folder.Confine(folder.Out).MakeLink(UnsentCheckpoint, folder.Checkpoint);
         }
         catch (IOException)
         {
-            return null;
+            // An earlier agent has made the link, or the disk has no room even for that.
         }
+
+        var all = LeftList.OfOutputs(folder).Entries;
+        var saves = all.Where(one => one.Name.StartsWith($"{UnsentCheckpoint}/", StringComparison.Ordinal));
+        _unsent = [.. _unsent.UnionBy(saves, one => one.Name)];
     }
 
-    private OutputFiles Choose()
+    private bool IsUndeclared(string name) => _files.IsUndeclared(Template, name);
+
+    private void Inherit(EarlierResults earlier)
     {
-        var files = new TaskFolder(folder.Out, folder.OfTask);
-        var chosen = OutputFiles.Choose(files.Read(), Declared, MayLack);
-        var keepsAll = Declared.IsEmpty && assignment.Run.Template is { Map: null, Replica: null }
-            && chosen.Unnamed.Count <= UndeclaredFiles
-            && chosen.Unnamed.Sum(name => SizeOf(files, name) ?? 0) <= UndeclaredBytes;
-        return keepsAll ? chosen with { Names = chosen.Unnamed, Unnamed = [] } : chosen;
+        (_inherited, var own) = earlier.Beside(_left.Entries);
+        var sizes = own.Where(one => one.IsFile).ToDictionary(one => one.Name, one => one.SizeBytes);
+        _shrunk = [.. earlier.Outputs.Where(o => sizes.TryGetValue(o.Name, out var size) && size < o.SizeBytes)
+            .Select(o => o.Name)];
+        _left = _left with { Entries = own };
+        var before = _inherited.Select(o => new LeftEntry(o.Name, new(FileKind.File, 0, 0, 0, 0, 0)) { Target = o.Link });
+        _files = OutputFiles.Choose(_left with { Entries = [.. own, .. before] }, Declared, MayLack);
     }
 
     /// <summary>What the user should know though nothing went wrong.</summary>
@@ -128,18 +141,8 @@ internal sealed class Outputs(
             yield return $"kept from the working folder, as LEPTON_OUTPUT_DIR has none: {OutputFiles.Listing(_fromWork)}";
         if (_shrunk.Count > 0)
             yield return $"shorter files replace those of an earlier attempt: {OutputFiles.Listing(_shrunk)}";
-        foreach (var passed in _files.Passed.Take(ToldAtMost)) yield return $"{passed}, and is not kept";
-        var more = _files.Passed.Count - ToldAtMost;
-        if (more > 0) yield return $"{more} more entries in the output folder are not files, and are not kept";
-        if (_files.Unnamed is { Count: > 0 } unnamed)
-        {
-            var (files, them) = unnamed.Count == 1 ? ("1 file", "it") : ($"{unnamed.Count} files", "them");
-            var are = unnamed.Count == 1 ? "is" : "are";
-            yield return $"{files} in the output folder {are} not kept, as 'outputs' does not name {them}: "
-                + OutputFiles.Listing(unnamed);
-        }
-
-        if (_files.Names.Where(RawName.HasBytes).ToList() is { Count: > 0 } raw)
+        if (_left.Note is { } note) yield return $"left out of the outputs, as it is {note}";
+        if (_left.Entries.Select(one => one.Name).Where(RawName.HasBytes).ToList() is { Count: > 0 } raw)
             yield return $"names that are not UTF-8 are written with \\xHH for a byte: {OutputFiles.Listing(raw)}";
     }
 }

@@ -92,6 +92,10 @@ internal sealed class AttemptInputs(
             var draft = folder.NewDraft();
             HandOut.Give(entry.Path, draft, isReadOnly, cancel);
             folder.Confine(folder.Inputs).MoveIn(draft, RawName.Escape(input.Place));
+            if (input.Outputs is { IsFile: false, Files: var files })
+            {
+                OutputLayout.Complete(folder, PathOf(input), files, OutputLinks.Of(files));
+            }
         }
 
         AtomicFile.Commit(FetchingFile(folder), HeldFile, AtomicFile.Options.NoSync);
@@ -195,9 +199,11 @@ internal sealed class AttemptInputs(
         PinnedOutputs outputs, CacheEntry entry, string path, ArtifactSource source, CancellationToken cancel)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = OutputsAtOnce, CancellationToken = cancel };
+        if (!outputs.IsFile) Directory.CreateDirectory(path);
         return Parallel.ForAsync(0, outputs.Files.Length, options, async (index, stop) =>
         {
-            var file = outputs.Files[index];
+            // The cache holds no links. They are made for each task.
+            if (outputs.Files[index] is not { IsFile: true } file) return;
             var target = outputs.IsFile ? path : Staging.Inside(path, file.Name);
             if (!File.Exists(target))
             {

@@ -95,9 +95,12 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
         foreach (var output in run.Upstream)
         {
             if (output.Result is { Phase: not TaskPhase.Succeeded }) continue;
-            var target = folder.Confine(Path.Combine(GroupFolder(output.Group, folder), $"{output.IndexInGroup}"));
+            var top = Path.Combine(GroupFolder(output.Group, folder), $"{output.IndexInGroup}");
+            var target = folder.Confine(top);
             target.MakeFolder();
-            foreach (var artifact in await All(output, folder, cancel))
+            var declared = (await All(output, folder, cancel)).OrEmpty().RemoveAll(one => one.IsUndeclared);
+            var links = OutputLinks.Of(declared);
+            foreach (var artifact in declared.Where(one => one.IsFile && !OutputLinks.Covers(links, one)))
             {
                 var draft = folder.NewDraft();
                 var what = $"output '{artifact.Name}' of {output.Group}/{output.IndexInGroup}";
@@ -105,6 +108,8 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
                 if (artifact.IsExecutable) FileRights.MakeExecutable(draft);
                 target.MoveIn(draft, artifact.Name);
             }
+
+            OutputLayout.Complete(folder, top, declared, links);
         }
     }
 

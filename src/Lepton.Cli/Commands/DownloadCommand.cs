@@ -54,13 +54,15 @@ internal static class DownloadCommand
         }
 
         var folder = asked.Folder ?? choice.Name;
-        var progress = new DownloadProgress(context, choice.Files.Count, choice.Bytes);
-        var downloader = new Downloader(context.Lepton, context.Time, folder, asked.Force, progress.Came);
         var names = LocalNames.Of(context, choice.Files.Select(choice.PlaceOf));
+        var links = new DownloadedLinks(folder, choice.Files, output => names[choice.PlaceOf(output)]);
+        var files = choice.Files.Where(output => !links.Has(output)).ToList();
+        var progress = new DownloadProgress(context, files.Count, files.Sum(output => output.File.SizeBytes));
+        var downloader = new Downloader(context.Lepton, context.Time, folder, asked.Force, progress.Came);
         var there = new ConcurrentDictionary<ChosenOutput, string>();
         var failed = new ConcurrentQueue<LeptonException>();
         await Parallel.ForEachAsync(
-            choice.Files,
+            files,
             new ParallelOptions { MaxDegreeOfParallelism = AtATime, CancellationToken = context.Cancel },
             async (output, cancel) =>
             {
@@ -75,6 +77,7 @@ internal static class DownloadCommand
 
                 progress.Ended();
             });
+        links.Make(asked.Force, (output, path) => there[output] = downloader.Made(path)).ForEach(failed.Enqueue);
         downloader.Tidy();
         downloader.Remember(context);
         Tell(context, choice, there, folder);

@@ -51,7 +51,9 @@ internal static class OutputsCommand
         {
             string?[] task = hasNames ? [f.TaskName, f.Index] : [f.Index];
             var kind = f.IsWorkingFile ? "working file" : "output";
-            grid.Add([.. task, f.File.Name, Words.Bytes(f.File.SizeBytes), f.File.Region, kind]);
+            var name = f.File.Link is { } to ? $"{f.File.Name} -> {to}"
+                : f.File.Name + (f.File.Folder == true ? "/" : "");
+            grid.Add([.. task, name, Words.Bytes(f.File.SizeBytes), f.File.Region, kind]);
         }
 
         context.Print.Table(choice.Files.Any(file => file.IsWorkingFile) ? grid : grid.Without("KIND"));

@@ -61,6 +61,13 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         }
     }
 
+    /// <summary>Counts a link or an empty folder among the new files.</summary>
+    public string Made(string path)
+    {
+        _written.Enqueue(path);
+        return path;
+    }
+
     /// <summary>Keeps the new files from being uploaded with the next job.</summary>
     public void Remember(CommandContext context) =>
         new DownloadedFolders(context.Terminal.Environment).Keep(folder, _written);

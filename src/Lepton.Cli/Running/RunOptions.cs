@@ -52,7 +52,7 @@ internal sealed class RunOptions
     private readonly Option<string?> _image = Text("--image", "Container image to run in.", "IMAGE");
     private readonly Option<string?> _workdir = Text("--workdir", "Absolute folder to run in.", "DIR");
     private readonly Option<string[]> _outputs =
-        Several("--outputs", "Files below LEPTON_OUTPUT_DIR to keep. Default: all, up to 1 GiB.", "PATTERN");
+        Several("--outputs", "Files that the task must write below LEPTON_OUTPUT_DIR.", "PATTERN");
 
     private readonly Option<string[]> _inputs =
         Several("--input", "An object or prefix to fetch; {NAME} in the command is its path.", "NAME=URI");

@@ -250,6 +250,21 @@ public sealed record TaskArtifact
     /// <summary>True if the file had the execute permission; else absent.</summary>
     public bool? Executable { get; init; }
 
+    /// <summary>The target, if it is a symbolic link without content; else absent.</summary>
+    public string? Link { get; init; }
+
+    /// <summary>True if it is an empty folder; else absent.</summary>
+    public bool? Folder { get; init; }
+
+    /// <summary>The symbolic link that gives it this name: itself, or a folder above it. It has content too.</summary>
+    public string? Via { get; init; }
+
+    /// <summary>The name among the outputs to which that link leads.</summary>
+    public string? ViaTarget { get; init; }
+
+    /// <summary>True if <c>outputs</c> does not name it, so later steps do not get it; else absent.</summary>
+    public bool? Undeclared { get; init; }
+
     public required long SizeBytes { get; init; }
 
     /// <summary>

@@ -29,6 +29,9 @@ public sealed record WorkProgress
 
     /// <summary>Absent unless a large checkpoint is being transferred.</summary>
     public CheckpointTransfer? CheckpointTransfer { get; init; }
+
+    /// <summary>Why the region does not take the outputs or the checkpoint of a task now; else absent.</summary>
+    public string? UploadWaits { get; init; }
 }
 
 /// <summary>How far the transfer of a checkpoint is.</summary>

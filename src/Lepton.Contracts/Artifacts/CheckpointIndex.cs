@@ -17,7 +17,7 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     /// <summary>What lies behind them is among the files too, so agents that know no links restore copies.</summary>
     public IReadOnlyList<CheckpointLink>? Links { get; init; }
 
-    /// <summary>The declared outputs that the task had written by then. They lie in the region of the index.</summary>
+    /// <summary>The outputs that the task had written by then. They lie in the region of the index.</summary>
     public IReadOnlyList<CheckpointFile>? Outputs { get; init; }
 
     /// <summary>The last value of each metric that the task had reported by then.</summary>
@@ -86,6 +86,16 @@ internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes
 
     /// <summary>Names of one set with the same number are hard links to one file.</summary>
     public int? LinkGroup { get; init; }
+
+    /// <summary>Only outputs have this and the next two. See <see cref="ArtifactRef.Link"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Link { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFolder { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CheckpointLink? Via { get; init; }
 }
 
 /// <summary>A symbolic link within a checkpoint. Both names are paths below the folder.</summary>

@@ -17,6 +17,9 @@ public static class OutputList
     /// <summary>Outputs that a record names itself; with more, the last name is that of the list.</summary>
     public const int InRecordAtMost = 256;
 
+    /// <summary>The longest list or index of a checkpoint that a region reads. It names millions of files.</summary>
+    internal const int BytesAtMost = 1 << 30;
+
     public static byte[] Write(ImmutableArray<ArtifactRef> outputs)
     {
         var listed = outputs.Select(Listed).ToArray();
@@ -42,7 +45,26 @@ public static class OutputList
         outputs.IsDefaultOrEmpty || outputs[^1].Listed == 0 ? null : outputs[^1];
 
     internal static ArtifactRef AsOutput(this CheckpointFile file, RegionId region) =>
-        new(file.Name, region, file.Sha256, file.SizeBytes) { IsExecutable = file.IsExecutable };
+        new(file.Name, region, file.Sha256, file.SizeBytes)
+        {
+            IsExecutable = file.IsExecutable,
+            Link = file.Link,
+            IsFolder = file.IsFolder,
+            Via = file.Via?.Name,
+            ViaTarget = file.Via?.Target,
+        };
+
+    internal static CheckpointFile InCheckpoint(ArtifactRef output) => new(output.Name, output.Sha256, output.SizeBytes)
+    {
+        IsExecutable = output.IsExecutable,
+        Link = output.Link,
+        IsFolder = output.IsFolder,
+        Via = output is { Via: { } name, ViaTarget: { } target } ? new(name, target) : null,
+    };
+
+    /// <exception cref="InvalidDataException">A region would not know which files it names.</exception>
+    internal static byte[] Readable(byte[] list) =>
+        list.Length <= BytesAtMost ? list : throw new InvalidDataException("it has too many files. Pack them");
 
     /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>
     internal static List<ArtifactRef> Beside(IReadOnlyList<ArtifactRef> outputs, IReadOnlyList<string> later)

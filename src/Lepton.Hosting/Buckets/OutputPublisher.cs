@@ -93,7 +93,8 @@ internal sealed partial class OutputPublisher(
         }
 
         // All names are checked before the first is written.
-        var stores = outputs.Select(one => (Output: one, Store: StoreOf(task.Tenant, root, one.Name))).ToList();
+        var stores = outputs.Where(one => one is { IsFile: true, IsUndeclared: false })
+            .Select(one => (Output: one, Store: StoreOf(task.Tenant, root, one.Name))).ToList();
         var staging = OutputPlaces.Staging(root, new AttemptId(task.Task, task.Current.Number));
         await Parallel.ForEachAsync(stores, Options, async (one, cancel) => await Publish(
             one.Output, one.Store, staging.Below(one.Output.Name), root.Below(one.Output.Name), cancel));

@@ -8,8 +8,8 @@ namespace Lepton.Hosting;
 /// </summary>
 internal static class ListedFiles
 {
-    /// <summary>An index has at most 100,000 files with their paths; what is larger is none.</summary>
-    public const int IndexBytesAtMost = 64 << 20;
+    /// <summary>An agent writes no larger index.</summary>
+    public const int IndexBytesAtMost = Contracts.OutputList.BytesAtMost;
 
     /// <summary>Hashes of the files; none when it is no index: a task could name anything as its checkpoint.</summary>
     public static IReadOnlyList<string> Read(byte[]? index)

@@ -19,10 +19,13 @@ internal sealed record FetchProgress([property: Id(0)] long Bytes, [property: Id
     /// <summary>0 if it is not known.</summary>
     [Id(821)] public double BytesPerSecond { get; init; }
 
-    /// <summary>Adds up the transfers of the same kind as the first; null if there is none.</summary>
+    /// <summary>Why the region does not take the results of the attempt, which waits for that.</summary>
+    [Id(2205)] public string? Refusal { get; init; }
+
+    /// <summary>Adds up the transfers of the same kind as the first, unless one is refused. Null without any.</summary>
     public static FetchProgress? Sum(IEnumerable<FetchProgress?> parts) => parts.Aggregate(
         (FetchProgress?)null,
-        (sum, part) => sum is null || part?.Kind != sum.Kind ? sum ?? part : sum with
+        (sum, part) => part?.Refusal is not null ? part : sum is null || part?.Kind != sum.Kind ? sum ?? part : sum with
         {
             Bytes = sum.Bytes + part.Bytes,
             TotalBytes = sum.TotalBytes + part.TotalBytes,

@@ -5,7 +5,7 @@ namespace Lepton.Model;
 
 /// <summary>
 /// One entry of <c>outputs</c>: a name or a glob (<c>*</c>, <c>?</c> within a name, <c>**</c> across folders); a folder
-/// means everything in it. A glob names folders only where it names no file: <c>logs/*</c> takes no folders along.
+/// means everything in it. So does a folder that a glob matches, if the caller wants folders.
 /// </summary>
 internal sealed class OutputPattern
 {

@@ -21,18 +21,25 @@ internal sealed record PinnedOutputs(
     public const int FilesAtMost = 500;
 
     /// <summary>Selects a file, or the files of a folder. There may be none.</summary>
+    /// <remarks>Undeclared outputs count only if the path names no declared one.</remarks>
     public static PinnedOutputs Select(TaskId task, ImmutableArray<ArtifactRef> all, string path, Residency? residency)
     {
-        var isFile = all.Any(output => output.Name == path);
+        var isFile = all.Any(output => output.Name == path && output.IsFile);
         var folder = isFile ? path[..(path.LastIndexOf('/') + 1)] : path is "" or [.., '/'] ? path : path + "/";
+        var named = all.Where(output => isFile ? output.Name == path : Below(output.Name) is not null).ToList();
+        if (named.Exists(output => !output.IsUndeclared)) named.RemoveAll(output => output.IsUndeclared);
         ImmutableArray<ArtifactRef> files =
         [
-            .. all.Where(output => isFile ? output.Name == path : output.Name.AsSpan().StartsWith(folder))
-                .Select(output => output with { Name = output.Name[folder.Length..] })
-                .OrderBy(output => output.Name, StringComparer.Ordinal),
+            .. named.OrderBy(output => output.Name, StringComparer.Ordinal).Select(output => output with
+            {
+                Name = Below(output.Name)!, Via = Below(output.Via), ViaTarget = Below(output.ViaTarget),
+            }),
         ];
-        var listing = string.Join('\0', files.Select(file => file.Sha256 + file.Name).Prepend($"{isFile}"));
+        var contents = files.Select(file => (file.IsFile ? file.Sha256 : "/") + file.Name);
+        var listing = string.Join('\0', contents.Prepend($"{isFile}"));
         var key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(listing)));
         return new(task, files, isFile, key, residency);
+
+        string? Below(string? name) => name.AsSpan().StartsWith(folder) ? name?[folder.Length..] : null;
     }
 }

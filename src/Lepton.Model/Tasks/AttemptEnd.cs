@@ -67,7 +67,7 @@ public sealed record ArtifactRef(
     /// <summary>It is an empty folder. Its content is empty.</summary>
     [Id(2201)] public bool IsFolder { get; init; }
 
-    /// <summary>The link that gives it this name: itself, or a folder above it. It has the content all the same.</summary>
+    /// <summary>The link that gives it this name: itself, or a folder above it. It has its content too.</summary>
     [Id(2202)] public string? Via { get; init; }
 
     /// <summary>The name among the same files to which <see cref="Via"/> leads.</summary>
@@ -75,6 +75,8 @@ public sealed record ArtifactRef(
 
     /// <summary>The spec has <c>outputs</c>, and they do not name it. It is kept for downloads only.</summary>
     [Id(2204)] public bool IsUndeclared { get; init; }
+
+    internal bool IsFile => Link is null && !IsFolder;
 }
 
 /// <summary>Last value of a figure that a task reported.</summary>

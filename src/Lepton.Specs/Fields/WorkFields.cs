@@ -87,7 +87,7 @@ internal static class WorkFields
         .Field("outputs", new ListShape<string>(Rules.Output, 0, SpecLimits.Outputs, "outputs") { Unique = true, Single = ListShape<string>.One },
             d => d.Outputs,
             (d, v) => (T)(d with { Outputs = v }),
-            "Names or globs (`*`, `?`, `**`) of the files below the output folder that are kept. Default: the whole "
-            + "folder, if it is small.",
+            "Names or globs (`*`, `?`, `**`) of the files below the output folder that the task must write, and that "
+            + "later steps get. Default: the whole folder.",
             Places.Work);
 }

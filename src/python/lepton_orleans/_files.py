@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import posixpath
 import shutil
 import tempfile
 from abc import ABC, abstractmethod
@@ -36,6 +37,9 @@ class Stored:
         if name not in self.files:
             known = ", ".join(list(self.files)[:10]) or "none"
             raise LeptonError(f"There is no file '{name}'.", f"The first files are: {known}.", "NotFound")
+        if link := self.files[name].get("link"):
+            _link(target, link)
+            return
         self.connection.download(f"{self.route}/{quote(name)}", target, self.files[name]["sha256"])
         if self.files[name].get("executable"):
             mode = target.stat().st_mode
@@ -98,18 +102,54 @@ class Folder(_Item):
         """The paths of all files in it, with `/` between their parts."""
         if not self._stored:
             return sorted(p.relative_to(self.path).as_posix() for p in self.path.rglob("*") if p.is_file())
-        return sorted(name[len(self._prefix):] for name in self._stored.files if name.startswith(self._prefix))
+        return sorted(name for name, file in self._entries().items() if not (file.get("link") or file.get("folder")))
 
     def __getitem__(self, name: str) -> File:
         return File(self._prefix + name, self._stored) if self._stored else File(self.path / name)
 
     def download(self, target: StrPath) -> Path:
-        """Saves its files in this folder, and returns the path."""
-        places = _places(Path(target), self.names())
-        Path(target).mkdir(parents=True, exist_ok=True)
+        """Saves its files, symbolic links and empty folders in this folder, and returns the path."""
+        top, entries = Path(target), self._entries() if self._stored else {name: {} for name in self.names()}
+        links = self._links(entries, top)
+        plain = [name for name, file in entries.items() if not links.keys() & {name, self._own(file.get("via"))}]
+        places = _places(top, [*plain, *links])
+        top.mkdir(parents=True, exist_ok=True)
+        # Links come last, and nothing is written through one.
         for name, place in places.items():
-            self[name].download(place)
-        return Path(target)
+            if way := next((up for up in place.relative_to(top).parents[:-1] if (top / up).is_symlink()), None):
+                raise LeptonError(f"'{name}' cannot be saved, as '{top / way}' is a link.", "Choose another folder.")
+            if place.is_symlink():
+                place.unlink()
+            if name in links:
+                _link(place, links[name])
+            elif entries[name].get("folder"):
+                place.mkdir(parents=True, exist_ok=True)
+            else:
+                self[name].download(place)
+        return top
+
+    def _entries(self) -> dict[str, Json]:
+        files = self._stored.files if self._stored else {}
+        return {own: file for name, file in files.items() if (own := self._own(name))}
+
+    def _own(self, name: str | None) -> str:
+        """Its path below this folder, or nothing if it lies elsewhere."""
+        return name[len(self._prefix):] if name and name.startswith(self._prefix) else ""
+
+    def _links(self, entries: dict[str, Json], top: Path) -> dict[str, str]:
+        """A link that has content is made only if all that it leads to comes too. Otherwise its files are copies."""
+        links, copied = {}, set()
+        for name, file in entries.items():
+            via, target = self._own(file.get("via")), self._own(file.get("viaTarget"))
+            if not via or os.name == "nt":
+                continue
+            links[via] = posixpath.relpath(f"/{target}", posixpath.dirname(f"/{via}"))
+            twin = entries.get(target + name[len(via):], {})
+            if twin.get("sha256") != file["sha256"] or ((top / via).exists() and not (top / via).is_symlink()):
+                copied.add(via)
+        links = {name: target for name, target in links.items() if name not in copied}
+        others = {name: file for name, file in entries.items() if self._own(file.get("via")) not in links}
+        return links | {name: file["link"] for name, file in others.items() if file.get("link")}
 
     @property
     def _prefix(self) -> str:
@@ -123,6 +163,12 @@ def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
         if form.is_relative_to(folder):
             return form.relative_to(folder).as_posix()
     return None
+
+
+def _link(path: Path, target: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.unlink(missing_ok=True)
+    path.symlink_to(target)
 
 
 def _below(folder: Path, name: str) -> Path:

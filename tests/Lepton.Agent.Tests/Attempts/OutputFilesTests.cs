@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Data;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Tests.Attempts;
@@ -21,25 +20,27 @@ public sealed class OutputFilesTests : IDisposable
 
     [Theory]
     [InlineData("model.zip", "model.zip")]
-    [InlineData("*.txt", "b.txt")]
-    [InlineData("logs/*", "logs/a.txt")]
+    [InlineData("*.txt", "b.txt,out.txt")]
+    [InlineData("logs/*", "logs/a.txt,logs/deep/c.txt")]
     [InlineData("logs", "logs/a.txt,logs/deep/c.txt")]
     [InlineData("logs/", "logs/a.txt,logs/deep/c.txt")]
-    [InlineData("**/*.txt", "b.txt,logs/a.txt,logs/deep/c.txt")]
-    [InlineData("**", "b.txt,logs/a.txt,logs/deep/c.txt,model.zip")]
+    [InlineData("**/*.txt", "b.txt,logs/a.txt,logs/deep/c.txt,out.txt")]
+    [InlineData("**", "b.txt,empty,logs/a.txt,logs/deep/c.txt,model.zip,out.txt")]
+    [InlineData("*", "b.txt,empty,logs/a.txt,logs/deep/c.txt,model.zip,out.txt")]
     [InlineData("?.txt", "b.txt")]
-    [InlineData("log*", "logs/a.txt,logs/deep/c.txt")]      // names no file: folders, with everything in them
+    [InlineData("log*", "logs/a.txt,logs/deep/c.txt")]
     [InlineData("*/deep*", "logs/deep/c.txt")]
     public void Finds_names_and_globs(string pattern, string expected)
     {
         var found = Choose(pattern);
 
         Assert.Empty(found.Missing);
-        Assert.Equal(expected.Split(','), found.Names);
+        Assert.Equal(expected.Split(','), Names(found));
     }
 
     [Fact]
-    public void A_file_matched_twice_is_kept_once() => Assert.Equal(["model.zip"], Choose("model.zip", "*.zip").Names);
+    public void A_file_matched_twice_is_kept_once() =>
+        Assert.Equal(["model.zip"], Names(Choose("model.zip", "*.zip")));
 
     [Theory]
     [InlineData("model.bin")]
@@ -48,11 +49,10 @@ public sealed class OutputFilesTests : IDisposable
     {
         var found = Choose("b.txt", pattern);
 
-        Assert.Equal(["b.txt"], found.Names);
+        Assert.Equal(["b.txt"], Names(found));
         Assert.Equal(
             $"declared output '{pattern}' was not written; LEPTON_OUTPUT_DIR holds b.txt, logs/a.txt, logs/deep/c.txt, model.zip",
             Assert.Single(found.Missing));
-        Assert.Equal(["logs/a.txt", "logs/deep/c.txt", "model.zip"], found.Unnamed);
     }
 
     [Fact]
@@ -63,20 +63,20 @@ public sealed class OutputFilesTests : IDisposable
         File.CreateSymbolicLink(Path.Combine(_folder, "logs/back"), "..");
         File.CreateSymbolicLink(Path.Combine(_folder, "gone.zip"), "nothing");
 
-        Assert.Equal(["latest.zip"], Choose("latest.zip").Names);
-        Assert.Equal(["newest/a.txt", "newest/deep/c.txt"], Choose("newest").Names);
+        Assert.Equal(["latest.zip"], Names(Choose("latest.zip")));
+        Assert.Equal(["newest/a.txt", "newest/back", "newest/deep/c.txt"], Names(Choose("newest")));
         Assert.Equal(
             "declared output 'out.txt' was not written; "
-            + "'out.txt' is a link to /etc/hostname, out of the folders of the task",
+            + "'out.txt' is a link to /etc/hostname, which is no file of the task",
             Assert.Single(Choose("out.txt").Missing));
         Assert.Equal(
-            "declared output 'gone.zip' was not written; 'gone.zip' is a link to nothing",
+            "declared output 'gone.zip' was not written; 'gone.zip' is a link to nothing, which is no file of the task",
             Assert.Single(Choose("gone.zip").Missing));
         Assert.Empty(Choose("*").Missing);
     }
 
     [Fact]
-    public void Pipes_sockets_and_empty_folders_are_passed_over()
+    public void Pipes_sockets_and_empty_folders_are_not_missing()
     {
         Process.Start("mkfifo", [Path.Combine(_folder, "control")]).WaitForExit();
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, 0);
@@ -84,9 +84,8 @@ public sealed class OutputFilesTests : IDisposable
 
         var found = Choose("control", "door", "empty");
 
-        Assert.Empty(found.Names);
         Assert.Empty(found.Missing);
-        Assert.Equal(["'control' is a named pipe", "'door' is a socket", "'empty' is an empty folder"], found.Passed);
+        Assert.Equal("a pipe, socket or device: control, door", Left().Note);
     }
 
     [Fact]
@@ -95,9 +94,9 @@ public sealed class OutputFilesTests : IDisposable
         const string Script = "cd \"$0\"; : >\"$(printf 'caf\\351.bin')\"; : >'caf\\xE9.bin'; : >'two\nlines .bin'";
         Process.Start("sh", ["-c", Script, _folder]).WaitForExit();
 
-        Assert.Equal([@"caf\x5CxE9.bin", @"caf\xE9.bin", "two\nlines .bin"], Choose("*.bin").Names);
-        Assert.Equal([@"caf\xE9.bin"], Choose("caf?.bin").Names);
-        Assert.Equal([@"caf\xE9.bin"], Choose(@"caf\xE9.bin").Names);
+        Assert.Equal([@"caf\x5CxE9.bin", @"caf\xE9.bin", "two\nlines .bin"], Names(Choose("*.bin")));
+        Assert.Equal([@"caf\xE9.bin"], Names(Choose("caf?.bin")));
+        Assert.Equal([@"caf\xE9.bin"], Names(Choose(@"caf\xE9.bin")));
         Assert.Equal([(byte)'c', (byte)'a', (byte)'f', 0xE9, .. ".bin"u8], RawName.ToBytes(@"caf\xE9.bin"));
         Assert.Equal(@"caf\xE9.bin"u8.ToArray(), RawName.ToBytes(@"caf\x5CxE9.bin"));
     }
@@ -108,6 +107,9 @@ public sealed class OutputFilesTests : IDisposable
         File.WriteAllText(Path.Combine(_folder, name), name);
     }
 
-    private OutputFiles Choose(params string[] patterns) =>
-        OutputFiles.Choose(new TaskFolder(_folder, [_folder]).Read(), patterns);
+    private static IEnumerable<string> Names(OutputFiles found) => found.Named.Order(StringComparer.Ordinal);
+
+    private LeftList Left() => new FolderWalk(_folder, [_folder]) { FollowsLinks = true }.List();
+
+    private OutputFiles Choose(params string[] patterns) => OutputFiles.Choose(Left(), patterns);
 }

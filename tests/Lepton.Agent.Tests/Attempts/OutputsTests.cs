@@ -24,17 +24,13 @@ public sealed class OutputsTests : IAsyncDisposable
         AttemptEndCause.Internal,
         "declared output 'plots/*.png' was not written; LEPTON_OUTPUT_DIR holds model.bin")]
     [InlineData("exit 3", "model.bin", AttemptEndCause.ExitNonZero, "exit code 3")]
-    [InlineData("mkfifo control", "*", AttemptEndCause.Completed, "'control' is a named pipe, and is not kept")]
     [InlineData(
-        "ln -s /etc/hostname host",
+        "mkfifo control",
         "*",
         AttemptEndCause.Completed,
-        "'host' is a link to /etc/hostname, out of the folders of the task, and is not kept")]
+        "left out of the outputs, as it is a pipe, socket or device: control")]
     [InlineData(
-        "echo x >rest.log; echo y >more.log",
-        "*.bin",
-        AttemptEndCause.Completed,
-        "2 files in the output folder are not kept, as 'outputs' does not name them: more.log, rest.log")]
+        "echo k >.env", "*.bin", AttemptEndCause.Completed, "not uploaded, as it may hold a secret: .env")]
     public async Task What_is_there_is_kept(string more, string outputs, AttemptEndCause cause, string message)
     {
         var end = await Run("echo m >model.bin\n" + more, outputs);
@@ -99,29 +95,34 @@ public sealed class OutputsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("mkdir a; echo x >a/result.json; echo y >../work/other", "a/result.json", "")]
-    [InlineData("true", "", "")]
-    [InlineData("truncate -s 1025M large", "", "1 file in the output folder is not kept")]
-    [InlineData("seq 1001 | xargs touch", "", "1001 files in the output folder are not kept")]
-    public async Task Without_patterns_a_small_output_folder_is_kept(string script, string kept, string message)
+    [InlineData("mkdir a; echo x >a/result.json; echo y >../work/other", 1)]
+    [InlineData("true", 0)]
+    [InlineData("seq 1001 | xargs touch", 1001)]
+    public async Task Without_patterns_the_whole_output_folder_is_kept(string script, int count)
     {
         var end = await Run(script, "");
 
-        Assert.Equal(AttemptEndCause.Completed, end.Cause);
-        Assert.Equal(kept, string.Join(' ', end.Artifacts.Select(a => a.Name)));
-        Assert.Equal(message, end.Message.Replace(",0", "0", StringComparison.Ordinal).Split(',')[0]);
+        Assert.Equal((AttemptEndCause.Completed, ""), (end.Cause, end.Message));
+        Assert.Equal(count, OutputList.In(end.Artifacts)?.Listed ?? end.Artifacts.Length);
     }
 
     [Fact]
-    public async Task The_log_tells_of_files_that_no_pattern_names()
+    public async Task Files_that_no_pattern_names_are_kept_and_later_steps_do_not_get_them()
     {
-        var assignment = Assignment("printf 'no newline'; echo x >forgotten.bin; echo m >model.pt", "*.pt");
-        await _bench.Run(assignment);
+        var end = await Run("echo x >forgotten.bin; echo m >model.pt", "*.pt");
 
-        Assert.Equal(
-            "no newline\n"
-            + "[lepton: 1 file in the output folder is not kept, as 'outputs' does not name it: forgotten.bin] \n",
-            _bench.Data.Log(assignment.Attempt));
+        Assert.Equal(["forgotten.bin=x\n", "model.pt=m\n"], end.Artifacts.Select(a => $"{a.Name}={Text(a)}"));
+        Assert.Equal("model.pt\n", await InNextStep(end, "ls"));
+    }
+
+    [Theory]
+    [InlineData("*", "data>/datasets\nempty>\nlatest>step\nstep>\nm\n")]
+    [InlineData("latest", "latest>\nm\n")]
+    public async Task A_link_arrives_as_a_link_unless_its_target_stays_behind(string outputs, string seen)
+    {
+        var end = await Run("mkdir step empty; echo m >step/.m; ln -s step latest; ln -s /datasets data", outputs);
+
+        Assert.Equal(seen, await InNextStep(end, "for f in *; do echo \"$f>$(readlink $f)\"; done; cat latest/.m"));
     }
 
     [Fact]
@@ -167,22 +168,41 @@ public sealed class OutputsTests : IAsyncDisposable
         Assert.Equal("2601\n2599\n", _bench.Data.Log(next.Attempt));
     }
 
-    /// <summary>The region would keep a copy beside it, and no waiting makes room for that.</summary>
     [Fact]
-    public async Task An_output_that_never_fits_on_the_disk_of_its_region_ends_the_task_at_once_and_with_the_figures()
+    public async Task A_task_waits_for_a_full_disk_without_a_limit_and_says_why()
     {
-        var assignment = Assignment("head -c 3145728 /dev/zero >model.bin; echo s >small.txt", "model.bin,small.txt");
-        var disk = new FakeDisk { Others = 998 << 20, Files = { [assignment.Attempt] = 1 << 20 } };
-        _bench.Parts.SharedDisk = new SharedDisk(disk);
+        var assignment = Assignment("head -c 3145728 /dev/zero >model.bin", "model.bin");
+        var (disk, looks) = (new FakeDisk { Others = 998 << 20, Files = { [assignment.Attempt] = 1 << 20 } }, 0);
+        disk.Looked = () => Interlocked.Increment(ref looks);
+        (_bench.Parts.SharedDisk, _bench.Parts.KeepFileWithin) = (new SharedDisk(disk), TimeSpan.Zero);
+        _bench.Host.Start(assignment);
+        await Within.So(() => Volatile.Read(ref looks) >= 3, "more tries than the limit allows");
 
-        var end = await _bench.Run(assignment);
+        Assert.StartsWith("it has 3 MiB, and the disk", Refusal(assignment), StringComparison.Ordinal);
+        disk.Others = 0;
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
 
-        Assert.Equal(AttemptEndCause.Internal, end.Cause);
-        Assert.Equal(
-            "output 'model.bin' could not be kept: it has 3 MiB, and the disk that its machine shares with the region has space for 1 MiB more. "
-            + "Write less, or give the machine a larger disk",
-            end.Message);
-        Assert.Equal("small.txt", Assert.Single(end.Artifacts).Name);
+        Assert.Equal((AttemptEndCause.Completed, "", 1), (end.Cause, end.Message, end.Artifacts.Length));
+        Assert.Null(Refusal(assignment));
+    }
+
+    [Theory]
+    [InlineData(AttemptEndCause.Cancelled)]
+    [InlineData(AttemptEndCause.Preempted)]
+    public async Task A_stop_ends_the_wait_and_leaves_outputs_and_checkpoint_on_the_node(AttemptEndCause cause)
+    {
+        var assignment = Assignment("echo m >model.bin; echo s >../checkpoint/state", "");
+        (_bench.Data.Away, _bench.Parts.KeepFileWithin) = (true, TimeSpan.Zero);
+        _bench.Host.Start(assignment);
+        await Within.So(() => Refusal(assignment) is not null, "the refusal");
+
+        _bench.Host.Stop(assignment.Attempt, cause, TimeSpan.FromSeconds(1));
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
+
+        Assert.NotEqual(AttemptEndCause.Completed, end.Cause);
+        var aside = end.Message.Split(", in ")[1];
+        Assert.Equal("m\n", await File.ReadAllTextAsync(Path.Combine(aside, "model.bin")));
+        Assert.Equal("s\n", await File.ReadAllTextAsync(Path.Combine(aside, "unsent-checkpoint/state")));
     }
 
     [Fact]
@@ -226,6 +246,17 @@ public sealed class OutputsTests : IAsyncDisposable
     private Assignment Assignment(string script, string outputs) => _last = _bench.Assignment(
         ["sh", "-c", "cd $LEPTON_OUTPUT_DIR; " + script],
         t => t with { Outputs = [.. outputs.Split(',', StringSplitOptions.RemoveEmptyEntries)] });
+
+    private string? Refusal(Assignment of) => _bench.Reports.Progress.GetValueOrDefault(of.Attempt)?.Refusal;
+
+    private async Task<string> InNextStep(AttemptEnd end, string script)
+    {
+        var next = _bench.Assignment(
+            ["sh", "-c", $"cd $0/0; {script}", "${outputs.train}"],
+            run: r => r with { Upstream = [new UpstreamOutput("train", 0, end.Artifacts)] });
+        await _bench.Run(next);
+        return _bench.Data.Log(next.Attempt);
+    }
 
     private Task<AttemptEnd> Run(string script, string outputs) => _bench.Run(Assignment(script, outputs));
 

@@ -113,7 +113,7 @@ public sealed class TeamUsersTests
 
         var end = await bench.Run(Of(bench, "vision", command, template => template with { Outputs = ["model"] }));
 
-        Assert.Equal(outputs, end.Artifacts.OrEmpty().Length);
+        Assert.Equal(outputs, end.Artifacts.OrEmpty().Count(output => output.SizeBytes > 0));
     }
 
     [Fact]

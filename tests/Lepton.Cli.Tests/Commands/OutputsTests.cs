@@ -71,6 +71,38 @@ public sealed class OutputsTests : IDisposable
         Assert.Empty(Directory.EnumerateDirectories(In("results"), ".*"));
     }
 
+    [Fact]
+    public async Task Links_and_empty_folders_arrive_and_nothing_is_written_through_a_link()
+    {
+        await using var server = await With(
+            (0, "step/m", "m"), (0, "latest/m", "m"), (0, "empty", ""), (0, "up", ""), (0, "up/bad", ""));
+        var task = server.Lepton.Tasks[0];
+        server.Lepton.Tasks[0] = task with
+        {
+            Artifacts =
+            [
+                .. task.Artifacts.Select(file => file.Name switch
+                {
+                    "latest/m" => file with { Via = "latest", ViaTarget = "step" },
+                    "empty" => file with { Folder = true },
+                    "up" or "up/bad" => file with { Link = ".." },
+                    _ => file,
+                }),
+            ],
+        };
+
+        var all = await CliRun.Of(server, "download", Job, "-o", In("all"));
+        var again = await CliRun.Of(server, "download", Job, "step", "latest", "empty", "-o", In("all"));
+        await CliRun.Of(server, "download", Job, "latest", "-o", In("one"));
+
+        Assert.Equal((5, 0), (all.Exit, again.Exit));
+        Assert.Equal("step", new FileInfo(In("all/latest")).LinkTarget);
+        Assert.Equal("..", new FileInfo(In("all/up")).LinkTarget);
+        Assert.True(Directory.Exists(In("all/empty")));
+        Assert.False(Path.Exists(In("bad")));
+        Assert.Equal("m", File.ReadAllText(In("one/latest/m")));
+    }
+
     [Theory]
     [InlineData("../outside")]
     [InlineData("a/../../outside")]

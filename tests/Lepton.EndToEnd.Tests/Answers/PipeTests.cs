@@ -64,7 +64,7 @@ public sealed class PipeTests(SharedFleet shared)
         var said = await desk.Says("logs", job) + await desk.Says("status", job);
 
         Assert.StartsWith("21 13\n", said, StringComparison.Ordinal);
-        Assert.Contains("does not name it: ***", said, StringComparison.Ordinal);
+        Assert.Contains("may hold a secret: ***", said, StringComparison.Ordinal);
         Assert.DoesNotContain("made-up", said, StringComparison.Ordinal);
     }
 

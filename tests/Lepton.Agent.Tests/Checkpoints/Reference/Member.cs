@@ -29,7 +29,7 @@ internal sealed class Member
         Parts = (agent with { Writers = (_, _) => Disk.OpenInodes }).NewCheckpoints(
             assignment, _folder, staging, copies, new(_folder, agent.Clock, assignment.Run.Template), _reports);
         _working = new(assignment, _folder, copies, staging, agent.Node, agent.StateFolder);
-        _outputs = new(assignment, _folder, copies, agent.Node, agent.StateFolder);
+        _outputs = new(assignment, _folder, copies, new(assignment, _folder, staging), agent.Node, agent.StateFolder);
     }
 
     public Assignment Assignment => _assignment;

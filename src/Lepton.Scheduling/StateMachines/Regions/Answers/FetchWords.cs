@@ -10,7 +10,7 @@ internal static class FetchWords
 {
     /// <summary>Null: the attempt is not known to fetch.</summary>
     public static Verdict? OfPlaced(PlacedTask placed) =>
-        placed is { Fetch: { } progress, StartedAt: null, Delegation.TakenBack: false }
+        placed is { Fetch: { Refusal: null } progress, StartedAt: null, Delegation.TakenBack: false }
         ? new(PendingReason.DataNotReady, $"fetching its {What(progress)}: {progress}", "wait for the download")
         : null;
 
@@ -48,6 +48,7 @@ internal static class FetchWords
     /// <summary>What is added to the words on an attempt.</summary>
     public static string Beside(PlacedTask placed)
     {
+        if (placed.Fetch?.Refusal is { } why) return $"; its upload waits: {why.TrimEnd('.')}";
         if (placed.Quota.IsReleased) return "; its program has exited, and it holds no devices while it uploads";
         if (placed.Stop.StopsBy is { } by)
         {

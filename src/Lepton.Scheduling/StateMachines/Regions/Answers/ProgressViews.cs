@@ -20,7 +20,8 @@ internal static class ProgressViews
         var transfer = state.Placed.Find(task) is { } placed ? placed.Move.CopyAhead ?? placed.Fetch
             : state.Prefetches.Find(task) is { IsDownloading: true } prefetch ? prefetch.State.Progress
             : null;
-        return WithTransfer(StepsOf(state, task, now), transfer?.Kind == TransferKind.Inputs ? null : transfer);
+        if (transfer is { Kind: TransferKind.Inputs, Refusal: null }) transfer = null;
+        return WithTransfer(StepsOf(state, task, now), transfer);
     }
 
     /// <summary>The step is the reported one, so that a program that hangs does not seem to advance.</summary>

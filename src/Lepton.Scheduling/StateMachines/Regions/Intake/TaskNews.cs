@@ -289,7 +289,7 @@ internal sealed class TaskNews(
         if (_placed.TryGetValue(runs.Attempt.Task, out var placed) && runs.Attempt.Number > placed.After
             && runs.Attempt.Number >= placed.Attempt)
         {
-            if (placed.Fetch is { Kind: not TransferKind.CheckpointUpload }) placed.Fetch = null;
+            if (placed.Fetch is { Kind: not TransferKind.CheckpointUpload, Refusal: null }) placed.Fetch = null;
             (placed.Attempt, placed.Phase, placed.Node, placed.StartedAt) = (
                 runs.Attempt.Number, TaskPhase.Running, runs.Node, runs.StartedAt);
             (placed.Cost.ChargedFrom, placed.Cost.UsdMicrosPerHour) = (runs.StartedAt, runs.UsdMicrosPerHour);
