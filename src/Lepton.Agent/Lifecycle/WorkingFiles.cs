@@ -1,11 +1,8 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Data;
 using Lepton.Agent.Disks;
-using Lepton.Agent.Keeping;
 using Lepton.Agent.Transfers;
 using Lepton.Contracts;
-using Lepton.Folders.Ignoring;
 using Lepton.Model;
 
 namespace Lepton.Agent.Lifecycle;
@@ -16,9 +13,6 @@ internal sealed class WorkingFiles(
     Assignment assignment, AttemptFolder folder, RegionCopies copies, Staging staging, NodeId node, string stateFolder)
     : IAttemptHook
 {
-    /// <summary>Files up to this size are searched for the task's secrets.</summary>
-    private const int SearchedBytes = 1 << 20;
-
     private TaskTemplate Template => assignment.Run.Template;
 
     /// <summary>Notebooks and workspaces keep their folder as a checkpoint.</summary>
@@ -28,7 +22,7 @@ internal sealed class WorkingFiles(
     public Task<AttemptEnd?> BeforeStart(CancellationToken cancel)
     {
         // The folder of any other task begins without visible files.
-        if (Share is not null && Template is not { Files: null, Image: null }) new WorkingFolder(folder).NoteGiven();
+        if (Share is not null && Template is not { Files: null, Image: null }) LeftList.NoteGiven(folder);
         return Task.FromResult<AttemptEnd?>(null);
     }
 
@@ -39,8 +33,10 @@ internal sealed class WorkingFiles(
         if (Share is not { } share) return end;
         try
         {
-            var files = new WorkingFolder(folder).Written().ExceptBy(outputs.FromWork, file => file.Name).ToList();
+            var list = LeftList.OfWork(folder);
+            var files = list.Entries.ExceptBy(outputs.FromWork, file => file.Name).ToList();
             var limit = share.LimitOf(Template.GangSize, writesResult: !outputs.MayLack);
+            end = end with { WorkingFilesNote = list.Note };
             return files.Count == 0 ? end : await Keep(end, files, limit, cancel);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -50,34 +46,34 @@ internal sealed class WorkingFiles(
     }
 
     /// <summary>Takes the newest files that fit. A folder with too many, such as a dataset, comes last.</summary>
-    internal static List<WorkingFile> Choose(List<WorkingFile> files, (long Bytes, int Files) limit)
+    internal static List<LeftEntry> Choose(List<LeftEntry> files, (long Bytes, int Files) limit)
     {
-        var (chosen, room) = (new List<WorkingFile>(), limit.Bytes);
+        var (chosen, room) = (new List<LeftEntry>(), limit.Bytes);
         var counts = files.CountBy(file => TopFolder(file.Name)).ToDictionary();
         var ordered = files.OrderBy(file => TopFolder(file.Name) is [_, ..] top && counts[top] > limit.Files)
             .ThenByDescending(file => file.State.ChangedAt);
         foreach (var file in ordered.TakeWhile(_ => chosen.Count < limit.Files))
         {
-            if (file.State.SizeBytes > room) continue;
+            if (file.SizeBytes > room) continue;
             chosen.Add(file);
-            room -= file.State.SizeBytes;
+            room -= file.SizeBytes;
         }
 
         return chosen;
     }
 
     private async Task<AttemptEnd> Keep(
-        AttemptEnd end, List<WorkingFile> files, (long Bytes, int Files) limit, CancellationToken cancel)
+        AttemptEnd end, List<LeftEntry> files, (long Bytes, int Files) limit, CancellationToken cancel)
     {
-        var wanted = files.FindAll(file => !file.IsCached);
-        var chosen = Choose(wanted, limit);
-        List<WorkingFile> secret = [.. chosen.Where(HoldsCredentials).Union(await WithSecrets(chosen, cancel))];
-        var upload = new FileUpload(folder, copies, "working file", isResult: false);
+        var chosen = Choose(files, limit);
+        var names = await new SecretFiles(assignment, folder, staging).Among(folder.Work, chosen, cancel);
+        var secret = chosen.FindAll(file => names.Contains(file.Name));
+        var upload = new FileUpload(folder, copies, "working file");
 
         // Small files come first, so that a short time for uploads saves the most.
-        var names = chosen.Except(secret).OrderBy(file => file.State.SizeBytes).Select(file => file.Name).ToList();
+        var sent = chosen.Except(secret).OrderBy(file => file.SizeBytes).ToList();
         ImmutableArray<ArtifactRef> kept =
-            [.. (await upload.Send(folder.Work, names, cancel)).OrderBy(file => file.Name, StringComparer.Ordinal)];
+            [.. (await upload.Send(folder.Work, sent, cancel)).OrderBy(file => file.Name, StringComparer.Ordinal)];
         var isKept = kept.Select(file => file.Name).ToHashSet(StringComparer.Ordinal);
         if (kept.Length > WorkingFileList.InRecordAtMost)
         {
@@ -90,8 +86,8 @@ internal sealed class WorkingFiles(
         var left = files.Except(secret).Where(file => !isKept.Contains(file.Name)).ToList();
         string?[] notes =
         [
-            Named($"beyond the task's limit of {allowed}", wanted.Except(chosen)),
-            Named("in a cache folder", files.Where(file => file.IsCached)),
+            Named($"beyond the task's limit of {allowed}", files.Except(chosen)),
+            end.WorkingFilesNote,
             Named("may hold a secret", secret),
             .. upload.Lost,
             Named("not sent", left.IntersectBy(upload.Unsent, file => file.Name)),
@@ -106,47 +102,18 @@ internal sealed class WorkingFiles(
     }
 
     /// <summary>The tasks of an array would fill the disks of their nodes.</summary>
-    private string? SetAside(List<WorkingFile> left) => Share!.IsAlone(Template.GangSize)
+    private string? SetAside(List<LeftEntry> left) => Share!.IsAlone(Template.GangSize)
         && UnsentOutputs.SetAsideWork(stateFolder, folder, left.Select(file => file.Name)) is { } at
         ? $"they stay on {node} for {UnsentOutputs.HoursOfWorkingFiles} hours, unless its disk fills, in {at}"
         : null;
 
-    private bool HoldsCredentials(WorkingFile file) => CredentialFiles.HasName(file.Name) || CredentialFiles.HasContent(
-        file.State.SizeBytes,
-        () => new FileStream(new TaskFolder(folder.Work, folder.OfTask).OpenToRead(file.Name), FileAccess.Read));
-
-    /// <summary>Programs write their variables into settings, and the whole team may download those.</summary>
-    private async Task<List<WorkingFile>> WithSecrets(List<WorkingFile> files, CancellationToken cancel)
-    {
-        if (Template.Secrets is not { Count: > 0 }) return [];
-        var small = files.FindAll(file => file.State.SizeBytes <= SearchedBytes);
-        try
-        {
-            // An agent that has adopted the attempt does not know them.
-            if (folder.Secrets.Count == 0) folder.Secrets = [.. (await staging.Secrets(assignment, cancel)).Values];
-        }
-        catch (Exception unknown) when (unknown is PreparationException or OperationCanceledException)
-        {
-            return small;
-        }
-
-        var (work, mask) = (new TaskFolder(folder.Work, folder.OfTask), new SecretMask(folder.Secrets));
-        return small.FindAll(file =>
-        {
-            using var handle = work.OpenToRead(file.Name);
-            var content = new byte[file.State.SizeBytes];
-            RandomAccess.Read(handle, content, 0);
-            return !mask.Take(content, isLast: true).SequenceEqual(content);
-        });
-    }
-
     /// <summary>Names the largest first. A folder stands for its files if there are many.</summary>
-    private static string? Named(string why, IEnumerable<WorkingFile> files)
+    private static string? Named(string why, IEnumerable<LeftEntry> files)
     {
         var parts = files.GroupBy(file => TopFolder(file.Name))
             .SelectMany(top => top.Key.Length > 0 && top.Count() > 3
-                ? [(Name: $"{top.Key}/ ({top.Count()} files)", Bytes: top.Sum(file => file.State.SizeBytes))]
-                : top.Select(file => (file.Name, Bytes: file.State.SizeBytes)))
+                ? [(Name: $"{top.Key}/ ({top.Count()} files)", Bytes: top.Sum(file => file.SizeBytes))]
+                : top.Select(file => (file.Name, Bytes: file.SizeBytes)))
             .OrderByDescending(part => part.Bytes).ThenBy(part => part.Name, StringComparer.Ordinal)
             .Select(part => part.Name).ToList();
         return parts.Count == 0 ? null : $"{why}: {OutputFiles.Listing(parts)}";

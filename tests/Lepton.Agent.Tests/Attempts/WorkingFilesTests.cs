@@ -45,7 +45,7 @@ public sealed class WorkingFilesTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Hidden_files_environments_links_outputs_and_checkpoints_are_left_out()
+    public async Task Environments_outputs_and_checkpoints_are_left_out()
     {
         const string Script = """
             mkdir -p .git env/bin __pycache__ target conda/conda-meta hf_cache out
@@ -55,26 +55,9 @@ public sealed class WorkingFilesTests : IAsyncDisposable
 
         var end = await Run(Script, task => task with { Outputs = ["result.json"], CheckpointFolder = "out" });
 
-        Assert.Equal(["plot.png"], Names(end));
+        Assert.Equal([".git/HEAD", ".key", "hf_cache/blob", "host", "plot.png"], Names(end));
         Assert.Equal("result.json", Assert.Single(end.Artifacts).Name);
-        Assert.StartsWith("in a cache folder: hf_cache/blob; ", end.WorkingFilesNote, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Files_that_came_with_the_job_count_when_they_change()
-    {
-        var folder = new AttemptFolder(Path.Combine(_bench.Folder, "given"));
-        AttemptFolder.Make(folder.Path);
-        foreach (var name in (string[])["train.py", "notes.txt", "a.txt"]) File.WriteAllText(In(name), "1");
-        File.SetLastWriteTimeUtc(In("train.py"), DateTime.UtcNow.AddDays(1));
-        new WorkingFolder(folder).NoteGiven();
-
-        File.AppendAllText(In("notes.txt"), "2");
-        File.Move(In("a.txt"), In("b.txt"));
-
-        Assert.Equal(["b.txt", "notes.txt"], new WorkingFolder(folder).Written().Select(file => file.Name).Order());
-
-        string In(string name) => Path.Combine(folder.Work, name);
+        Assert.StartsWith("can be made again: __pycache__/, conda/", end.WorkingFilesNote, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,13 +134,13 @@ public sealed class WorkingFilesTests : IAsyncDisposable
     [Fact]
     public void A_dataset_does_not_displace_an_older_model()
     {
-        List<WorkingFile> files =
+        List<LeftEntry> files =
             [Of("model.pt", 50, 1), Of("huge", 500, 9), .. Enumerable.Range(2, 5).Select(i => Of($"data/{i}", 1, i))];
 
         Assert.Equal(["model.pt", "data/6", "data/5"], WorkingFiles.Choose(files, (100, 3)).Select(file => file.Name));
 
-        static WorkingFile Of(string name, long size, long at) =>
-            new(name, new(FileKind.File, size, 0, 0, at, at), false);
+        static LeftEntry Of(string name, long size, long at) =>
+            new(name, new(FileKind.File, size, 0, 0, at, at));
     }
 
     [Theory]
