@@ -1,6 +1,7 @@
 """The launcher of `lepton notebook`, with a shell script in place of JupyterLab."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -50,7 +51,8 @@ class NotebookTests(FolderTest):
 
     def test_credentials_are_named_and_not_kept_unless_a_rule_includes_them(self) -> None:
         said = self.attempt("echo '!.env' >.leptonignore; echo a >.env; echo b >.netrc")
-        self.assertIn("'.netrc' holds credentials, and is not kept", said)
+        self.assertRegex(said, "Not kept, holds credentials .*: '.netrc'")
+        self.assertRegex(Path("saved/left-out.txt").read_text(), "^holds credentials .*: '.netrc'")
         with zipfile.ZipFile("out/notebooks.zip") as archive:
             self.assertEqual([".env", ".leptonignore"], archive.namelist())
         self.assertEqual(".env\n", self.attempt("ls -A | grep -e env -e netrc"))
@@ -66,6 +68,22 @@ class NotebookTests(FolderTest):
             self.put(f"work/{name}", "later\n")
         self.assertEqual("later\nlater\n", self.attempt("cat a.py gone.py", is_fresh=False))
 
-    def test_a_file_above_the_limit_is_named_and_costs_no_other(self) -> None:
-        self.assertIn("'huge' and larger files are not kept", self.attempt("truncate -s 5G huge; echo z >z"))
-        self.assertEqual("z\n", self.attempt("cat z"))
+    def test_a_data_set_pushes_out_nothing(self) -> None:
+        self.put("sent/link.py", "import os\nfor i in range(20_500): os.symlink(f'/all/{i}', f'set/{i}')")
+        self.attempt(f"echo notes >notes; mkdir set .cache; echo kept >.cache/mine; {sys.executable} link.py")
+        self.assertEqual("notes\nkept\n20500\n", self.attempt("cat notes .cache/mine; ls set | wc -l"))
+
+    def test_a_large_file_is_left_to_the_agent_at_the_end(self) -> None:
+        self.attempt("trap 'truncate -s 9M big; exit' TERM; kill $PPID; while :; do sleep 0.1; done")
+        self.assertEqual(os.path.realpath("work/big"), os.path.realpath("saved/files/big"))
+
+    def test_the_agent_has_the_same_rules_for_what_can_be_made_again(self) -> None:
+        ours = (ROOT / "src/Lepton.Cli/Sessions/changes.py").read_text().replace("\\Z", "\\z")
+        theirs = (ROOT / "src/Lepton.Agent/Attempts/Remakable.cs").read_text()
+        for rule, other in (
+            (r'r"""\n(.*?)""",', r'"""\n(.*?)""",'),
+            (r'OF_HUB = re.compile\(r"(.*?)"', r'Regex\(@"(.*?)"'),
+            (r"OF_VENV = {(.*?)}", r"name is (.*?);"),
+        ):
+            mine, agents = re.findall(rule, ours, re.DOTALL)[0], re.findall(other, theirs, re.DOTALL)[0]
+            self.assertEqual(mine.replace('",', '" or').split(), agents.split())

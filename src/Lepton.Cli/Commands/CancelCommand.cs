@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Lepton.Cli.Output;
+using Lepton.Cli.Sessions;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -85,9 +86,8 @@ internal static class CancelCommand
             }
         }
 
-        if (!asked.Wait) return exit;
-        foreach (var id in cancelled) await JobWait.End(context, id);
-
+        foreach (var id in asked.Wait ? cancelled : []) await JobWait.End(context, id);
+        if (cancelled is [var only]) await LeftOutFiles.Tell(context, only);
         return exit;
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Lepton.Cli.Comparing;
 using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
+using Lepton.Cli.Sessions;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -92,6 +93,7 @@ internal static class StatusCommand
         QuoteWords.Show(context.Print, job);
         await ShowDurability(context, job);
         JobEndView.Show(context, job);
+        await LeftOutFiles.Tell(context, job);
         return ExitCodes.Done;
     }
 
@@ -173,6 +175,7 @@ internal static class StatusCommand
         var line = ProgressWords.Line(progress, context.Now, hasEnded);
         if (line.Length > 0) context.Print.Line($"progress: {line}");
         if (progress.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
+        if (progress.UploadWaits is { } why) context.Print.Line($"upload waits: {why}");
     }
 
     private static void ShowDevices(CommandContext context, TaskDetail task)
@@ -232,7 +235,8 @@ internal static class StatusCommand
         var whose = !job.HasMap() ? "" : job.Groups.Length == 1 ? "workers: " : "tasks and workers: ";
         if (counts is { Retried: > 0 } || (counts is not null && job.EndedAt is null))
             context.Print.Line(whose + Watch.Said([job.HasMap() ? counts with { SecondsLeft = null } : counts]));
-        if (job.Progress?.Step is not null) ShowProgress(context, job.Progress, hasEnded: false);
+        if (job.Progress is { Step: not null } or { UploadWaits: not null })
+            ShowProgress(context, job.Progress, hasEnded: false);
         else if (job.Progress?.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
         if (job.Groups.Any(g => g.Map is null)) context.Print.Table(Grids.Of(job.Groups.Where(g => g.Map is null)));

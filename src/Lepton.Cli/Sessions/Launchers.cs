@@ -7,6 +7,8 @@ namespace Lepton.Cli.Sessions;
 /// <summary>Submits the programs that run a notebook or a workspace, keep its files, and end it when idle.</summary>
 internal static class Launchers
 {
+    public const string Label = "lepton.dev/interactive";
+
     private const string Future = "from __future__ import annotations\n";
     private const string Credentials = "from lepton_orleans._credentials import holds_credentials\n";
 
@@ -44,7 +46,7 @@ internal static class Launchers
         var files = asked.Files ?? (asked.Setup is null ? null : ".");
         asked = asked with
         {
-            Files = files, NoFiles = files is null, Labels = [.. asked.Labels, "lepton.dev/interactive=yes"],
+            Files = files, NoFiles = files is null, Labels = [.. asked.Labels, $"{Label}=yes"],
         };
         var (json, _) = await RunCommand.Spec(context, asked, [.. s_saving, .. changes]);
         var job = (await RunCommand.Submit(context, json, null)).Job;

@@ -6,6 +6,7 @@ import contextlib
 import fnmatch
 import json
 import os
+import re
 import shutil
 import stat
 import threading
@@ -20,9 +21,20 @@ from lepton_orleans._credentials import holds_credentials
 OUTPUTS = Path(os.environ["LEPTON_OUTPUT_DIR"])
 CHECKPOINT = Path(os.environ["CHECKPOINT_DIR"])
 COPIES, STATE, DRAFT = CHECKPOINT / "files", CHECKPOINT / "changes.json", CHECKPOINT / "draft"
-MOST_BYTES, MOST_FILES, LARGE = 4 << 30, 20_000, 8 << 20
-# In a container the working folder may be HOME, whose .local then holds JupyterLab's token.
-SKIPPED = {".cache", ".local", ".ipynb_checkpoints", "__pycache__", "node_modules", ".vscode-server", ".cursor-server"}
+LEFT_OUT, LARGE = CHECKPOINT / "left-out.txt", 8 << 20
+# The agent has the same rules in Remakable.cs. It cannot see a working folder inside an image, so they apply here too.
+OF_TOOL = re.compile(
+    r"""
+    (^|/)( __pycache__ | node_modules | site-packages | \.(vscode|cursor)-server | \.nv/ComputeCache | \.triton
+    | \.npm | \.local/share/jupyter/runtime
+    | \.cache/(pip|uv|matplotlib|fontconfig|torch/(hub|kernels)|torch_extensions|huggingface/(hub|xet)) )\Z
+    """,
+    re.VERBOSE,
+)
+OF_HUB = re.compile(r"(^|/)(models|datasets)--[^/]+\Z")
+OF_VENV = {"pyvenv.cfg", "bin", "lib", "lib64", "include", "share", "etc", "man", "CACHEDIR.TAG", ".gitignore", ".lock"}
+REMAKABLE = "can be made again"
+CREDENTIALS = "holds credentials (to keep it, name it after a '!' in .leptonignore)"
 
 
 class Entry(NamedTuple):
@@ -32,29 +44,63 @@ class Entry(NamedTuple):
     link: str = ""
 
 
-def scan() -> dict[str, Entry]:
-    """Lists the working folder, without caches, Python environments and other file systems."""
+def scan(left_out: dict[str, str]) -> dict[str, Entry]:
+    """Lists the working folder, and notes what it leaves out, and why."""
     found, folders, device = {}, [""], os.stat(".").st_dev
     own = {os.path.relpath(os.path.realpath(path)) for path in (CHECKPOINT, OUTPUTS)}
     while folders:
         folder, children = folders.pop(), []
-        with contextlib.suppress(OSError):
+        with noting(left_out, folder):
             children = os.listdir(folder or ".")
-        for name in (folder + child for child in children if child not in SKIPPED):
-            with contextlib.suppress(OSError):
+        if folder and is_remakable(folder[:-1], set(children)):
+            del found[folder[:-1]]
+            left_out[folder] = REMAKABLE
+            continue
+        parts = OF_VENV.intersection(children) if "pyvenv.cfg" in children else set()
+        left_out.update((folder + part, REMAKABLE) for part in parts)
+        for name in (folder + child for child in children if child not in parts and folder + child not in own):
+            with noting(left_out, name):
                 state = os.lstat(name)
                 if stat.S_ISREG(state.st_mode):
                     found[name] = Entry(state.st_mode, state.st_size, state.st_mtime_ns)
                 elif stat.S_ISLNK(state.st_mode):
-                    found[name] = Entry(state.st_mode, link=os.readlink(name))
-                elif stat.S_ISDIR(state.st_mode) and state.st_dev == device and name not in own and not is_env(name):
+                    found[name] = Entry(state.st_mode, link=relative(name, os.readlink(name)))
+                elif stat.S_ISDIR(state.st_mode) and state.st_dev == device:
                     found[name] = Entry(stat.S_IFDIR | 0o755)
                     folders.append(name + "/")
+                else:
+                    left_out[name] = "another file system, a pipe, a socket or a device"
     return found
 
 
-def is_env(folder: str) -> bool:
-    return any(os.path.exists(f"{folder}/{mark}") for mark in ("pyvenv.cfg", "conda-meta"))
+def is_remakable(folder: str, names: set[str]) -> bool:
+    if OF_TOOL.search(folder) or "conda-meta" in names or (OF_HUB.search(folder) and {"blobs", "snapshots"} <= names):
+        return True
+    return names <= OF_VENV if "pyvenv.cfg" in names else "CACHEDIR.TAG" in names
+
+
+def relative(link: str, target: str) -> str:
+    """The next job has another path, so an absolute link within the folder would lead nowhere."""
+    is_within = os.path.isabs(target) and Path.cwd() in Path(target).parents
+    return os.path.relpath(target, os.path.dirname(os.path.abspath(link))) if is_within else target
+
+
+@contextlib.contextmanager
+def noting(left_out: dict[str, str], name: str) -> Iterator[None]:
+    try:
+        yield
+    except FileNotFoundError:
+        pass
+    except OSError as error:
+        left_out[name] = error.strerror or "cannot be read"
+
+
+def sentences(left_out: dict[str, str]) -> list[str]:
+    lines = []
+    for why in sorted(set(left_out.values())):
+        names = sorted(ascii(name) for name, reason in left_out.items() if reason == why)
+        lines.append(f"{why}: {', '.join(names[:10])}" + (f" and {len(names) - 10} more" if len(names) > 10 else ""))
+    return lines
 
 
 def included() -> list[str]:
@@ -76,6 +122,11 @@ def is_included(name: str, patterns: list[str]) -> bool:
     )
 
 
+def is_seen_by_agent() -> bool:
+    """Whether the working folder is the task's own, and not one of its image or of a volume."""
+    return OUTPUTS.resolve().with_name("work") in (Path.cwd(), *Path.cwd().parents)
+
+
 def remove(path: Path) -> None:
     """Removes a file, a link or an empty folder."""
     with contextlib.suppress(OSError):
@@ -86,7 +137,11 @@ class Changes:
     """Mirrors what differs from the original working folder into the task's checkpoint."""
 
     def __init__(self) -> None:
-        self.original = scan()
+        self.given: dict[str, str] = {}
+        self.original = scan(self.given)
+        self.left_out: list[str] = []
+        self.is_ending = False
+        self.committed_at = 0.0
         self.kept: dict[str, Entry] = {}
         self.deleted: list[str] = []
         self.told: set[str] = set()
@@ -125,38 +180,38 @@ class Changes:
             self.save()
             time.sleep(min(60, max(5, 10 * (time.monotonic() - began))))
 
-    def save(self) -> None:
+    def save_last(self) -> None:
+        """It interrupts the copy of a large file, because a stop leaves little time."""
+        self.is_ending = True
+        self.save(is_last=True)
+
+    def save(self, *, is_last: bool = False) -> None:
         with self.lock, self.reporting("the checkpoint"):
-            present = scan()
-            changed, deleted = self.within_limits(present), sorted(self.original.keys() - present.keys())
-            if (changed, deleted) == (self.kept, self.deleted):
+            if self.is_ending and not is_last:
                 return
-            self.deleted = deleted
+            left_out: dict[str, str] = {}
+            present = scan(left_out)
+            names = [name for name, entry in present.items() if self.original.get(name) != entry]
+            changed = {name: present[name] for name in self.without_credentials(names, present, left_out)}
+            before = dict(self.kept), self.deleted, self.left_out
+            self.deleted = sorted(self.original.keys() - present.keys())
             for name in sorted(self.kept, reverse=True):
                 if name not in changed or stat.S_IFMT(changed[name].mode) != stat.S_IFMT(self.kept[name].mode):
                     del self.kept[name]
                     remove(COPIES / name)
-            for name, entry in changed.items():
-                if self.kept.get(name) != entry:
-                    with self.reporting(ascii(name)):
-                        self.copy(name, entry)
-            self.commit()
+            for name in sorted(changed, key=lambda name: changed[name].size):
+                if self.is_ending and not is_last:
+                    break
+                if self.kept.get(name) != changed[name]:
+                    with noting(left_out, name):
+                        self.copy(name, changed[name], is_last=is_last)
+            self.left_out = sentences({name: why for name, why in left_out.items() if name not in self.given})
+            for line in self.left_out:
+                self.tell(f"Not kept, {line}")
+            if before != (self.kept, self.deleted, self.left_out):
+                self.commit()
 
-    def within_limits(self, present: dict[str, Entry]) -> dict[str, Entry]:
-        """Notebooks and code come first, and then the smallest files."""
-        names = [name for name, entry in present.items() if self.original.get(name) != entry]
-        names = self.without_credentials(names, present)
-        names.sort(key=lambda name: (not name.endswith((".ipynb", ".py")), present[name].size, name))
-        size = 0
-        for count, name in enumerate(names):
-            size += present[name].size
-            if size > MOST_BYTES or count == MOST_FILES:
-                self.tell(f"{name!a} and larger files are not kept: the limit is 4 GiB in {MOST_FILES:,} files.")
-                del names[count:]
-                break
-        return {name: present[name] for name in names}
-
-    def without_credentials(self, names: list[str], present: dict[str, Entry]) -> list[str]:
+    def without_credentials(self, names: list[str], present: dict[str, Entry], left_out: dict[str, str]) -> list[str]:
         """The whole team can download a checkpoint."""
         patterns, others = included(), []
         for name in names:
@@ -164,17 +219,21 @@ class Changes:
             if name not in self.judged or self.judged[name][0] != entry:
                 self.judged[name] = entry, stat.S_ISREG(entry.mode) and holds_credentials(name, name, entry.size)
             if self.judged[name][1] and not is_included(name, patterns):
-                self.tell(f"{name!a} holds credentials, and is not kept. Name it after a '!' in .leptonignore.")
+                left_out[name] = CREDENTIALS
             else:
                 others.append(name)
         return others
 
-    def copy(self, name: str, entry: Entry) -> None:
-        if entry.size > LARGE:
-            # A kill during this copy must not lose the smaller files.
-            self.commit()
+    def copy(self, name: str, entry: Entry, *, is_last: bool) -> None:
         if stat.S_ISREG(entry.mode):
-            shutil.copyfile(name, DRAFT)
+            remove(DRAFT)
+            if entry.size > LARGE and is_seen_by_agent() and (is_last or shutil.disk_usage(".").free < 4 * entry.size):
+                # The agent uploads what the link leads to, which takes neither time nor space here.
+                DRAFT.symlink_to(os.path.abspath(name))
+            elif entry.size <= LARGE:
+                shutil.copyfile(name, DRAFT)
+            elif not self.copy_large(name, is_last=is_last):
+                return
             if name in self.kept and os.stat(name).st_mtime_ns != entry.written and name.endswith(".ipynb"):
                 # Half a notebook cannot be opened, so the previous copy stays until the next save.
                 return
@@ -183,12 +242,28 @@ class Changes:
             DRAFT.replace(COPIES / name)
         self.kept[name] = entry
 
+    def copy_large(self, name: str, *, is_last: bool) -> bool:
+        """Returns False if it was interrupted."""
+        if time.monotonic() - self.committed_at > 5:
+            # A kill during this copy must not lose the smaller files.
+            self.commit()
+        with open(name, "rb") as source, open(DRAFT, "wb") as target:
+            while chunk := source.read(LARGE):
+                if self.is_ending and not is_last:
+                    return False
+                target.write(chunk)
+        return True
+
     def commit(self) -> None:
+        self.committed_at = time.monotonic()
+        remove(DRAFT)
         original = {name: self.original[name] for name in (*self.kept, *self.deleted) if name in self.original}
         COPIES.mkdir(exist_ok=True)
         DRAFT.write_text(json.dumps({"kept": self.kept, "deleted": self.deleted, "original": original}))
         DRAFT.replace(STATE)
-        DRAFT.write_text(json.dumps({"files": [COPIES.name, STATE.name]}))
+        DRAFT.write_text("".join(f"{line}\n" for line in self.left_out))
+        DRAFT.replace(LEFT_OUT)
+        DRAFT.write_text(json.dumps({"files": [COPIES.name, STATE.name, LEFT_OUT.name]}))
         DRAFT.replace(CHECKPOINT / "manifest.json")
 
     def archive(self) -> None:

@@ -81,11 +81,11 @@ def main() -> int:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
         ADDRESS.unlink(missing_ok=True)
         lab.terminate()
-        changes.save()
+        changes.save_last()
         with contextlib.suppress(subprocess.TimeoutExpired):
             lab.wait(10)
         # JupyterLab and its kernels may write while they stop.
-        changes.save()
+        changes.save_last()
         changes.archive()
 
 

@@ -120,13 +120,13 @@ def main() -> None:
         if signal_all(signal.SIGTERM, only_sessions=True):
             time.sleep(0.5)
         signal_all(signal.SIGTERM)
-        changes.save()
+        changes.save_last()
         # Programs may write while they stop.
         limit = time.monotonic() + 10
         while processes() and time.monotonic() < limit:
             time.sleep(0.2)
         signal_all(signal.SIGKILL)
-        changes.save()
+        changes.save_last()
 
 
 main()
