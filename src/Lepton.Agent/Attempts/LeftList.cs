@@ -48,11 +48,13 @@ internal sealed record LeftList(IReadOnlyList<LeftEntry> Entries, IReadOnlyList<
         select $"{same.Key}: {OutputFiles.Listing([.. same])}");
 
     /// <summary>Everything in the output folder. A link into the task's folders counts as what it leads to.</summary>
-    public static LeftList OfOutputs(AttemptFolder folder) =>
+    /// <param name="task">The launcher of a notebook or a workspace keeps its token and its marks there.</param>
+    public static LeftList OfOutputs(AttemptFolder folder, TaskTemplate? task = null) =>
         new FolderWalk(folder.Out, folder.OfTask)
         {
             FollowsLinks = true,
-            IsOfLepton = name => name is ".workspace" or ".notebook" or ".notebook-draft" or ".notebooks-draft",
+            IsOfLepton = name => name is ".workspace" or ".notebook" or ".notebook-draft" or ".notebooks-draft"
+                && task?.IsInteractive() == true,
         }.List();
 
     /// <summary>What is new or changed in the working folder, without what can be made again.</summary>

@@ -216,6 +216,7 @@ internal sealed class AttemptCheckpoints(
         try
         {
             await KeepLast(state, end, isOrderly, cancel);
+            IsUnsent = false;
             note = state.Torn is not { } torn ? null
                 : torn.IsUsed ? $"its last checkpoint may be incomplete: {torn.Why}"
                 : $"its last checkpoint is not used for a restart, but `lepton checkpoints` has it: {torn.Why}";

@@ -75,8 +75,8 @@ internal sealed class CheckpointSender(
     public bool MayHaveMissed(CheckpointSet set) => _sent.Values.Any(sent => sent.State == default)
         || (set.Manifest is null && !FolderShape.Of(folder).IsLike(_shape));
 
-    public bool HasOutputs() =>
-        !assignment.Run.Template.Outputs.IsDefaultOrEmpty || LeftList.OfOutputs(folder).Entries.Count > 0;
+    public bool HasOutputs() => assignment.Run.Template is var task
+        && (!task.Outputs.IsDefaultOrEmpty || LeftList.OfOutputs(folder, task).Entries.Count > 0);
 
     /// <summary>Whether the program has overwritten a file of the set before it was uploaded.</summary>
     public bool HasLost(SetSnapshot snapshot) => snapshot.Set.Parts.IntersectBy(snapshot.Overwritten, part => part.Name)

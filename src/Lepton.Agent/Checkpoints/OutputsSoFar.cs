@@ -21,7 +21,7 @@ internal sealed class OutputsSoFar(
 
     public async Task<IReadOnlyList<CheckpointFile>> Send(EarlierResults earlier, CancellationToken cancel)
     {
-        var (task, left) = (assignment.Run.Template, LeftList.OfOutputs(folder));
+        var (task, left) = (assignment.Run.Template, LeftList.OfOutputs(folder, assignment.Run.Template));
         var chosen = OutputFiles.Choose(left, task.Outputs.OrEmpty());
         var fresh = left.Entries.Where(one => chosen.IsUndeclared(task, one.Name) && !IsSent(one.Name, one.State));
         var secret = await secrets.Among(folder.Out, [.. fresh], cancel);

@@ -415,7 +415,9 @@ internal sealed class AttemptRun(
         // Stopped while outputs were kept.
         if (_stop is { } late) end = end with { Cause = late.Cause };
         if (_stop is { Why: { } why }) end = end with { Message = Joined(end.Message, why) };
-        return MayResume(end.Cause) ? await checkpoints.AddTo(end, isOrderly, leaving) : end;
+        if (MayResume(end.Cause)) return await checkpoints.AddTo(end, isOrderly, leaving);
+        using var last = TimeToKeep(end);
+        return end.Cause == AttemptEndCause.Cancelled ? await checkpoints.AddTo(end, isOrderly, last.Token) : end;
     }
 
     /// <summary>Files are uploaded for as long as the region takes them, unless somebody waits for the end.</summary>

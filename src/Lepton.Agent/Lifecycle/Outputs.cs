@@ -17,7 +17,7 @@ internal sealed class Outputs(
     Assignment assignment, AttemptFolder folder, RegionCopies copies, SecretFiles secrets, NodeId node,
     string stateFolder)
 {
-    /// <summary>Where the files of a checkpoint that the region lacks appear among those that stay on the node.</summary>
+    /// <summary>The folder of a checkpoint that the region lacks, among the files that stay on the node.</summary>
     private const string UnsentCheckpoint = "unsent-checkpoint";
 
     private LeftList _left = LeftList.None;
@@ -45,10 +45,10 @@ internal sealed class Outputs(
     public void Look(bool isEmpty, EarlierResults earlier)
     {
         if (isEmpty && Declared.IsEmpty && earlier.Outputs.IsEmpty) return;
-        _left = LeftList.OfOutputs(folder);
+        _left = LeftList.OfOutputs(folder, Template);
         _files = OutputFiles.Choose(_left, Declared, MayLack);
         _fromWork = WorkOutputs.Adopt(folder, _files.Lacking);
-        if (_fromWork.Count > 0) _left = LeftList.OfOutputs(folder);
+        if (_fromWork.Count > 0) _left = LeftList.OfOutputs(folder, Template);
         if (_fromWork.Count > 0) _files = OutputFiles.Choose(_left, Declared, MayLack);
         if (!earlier.Outputs.IsEmpty) Inherit(earlier);
         folder.AddToLog([.. _files.Missing, .. Notes()]);
@@ -82,7 +82,7 @@ internal sealed class Outputs(
         _unsent = [.. _left.Entries.Where(one => unsent.Contains(one.Name))];
         var isDone = end.Cause == AttemptEndCause.Completed;
         List<string> failures = isDone ? [.. _files.Missing, .. upload.Lost] : upload.Lost;
-        List<string> notes = isDone && _files.Missing.Count > 0 ? [] : [.. Notes()];    // what is missing tells the rest
+        List<string> notes = isDone && _files.Missing.Count > 0 ? [] : [.. Notes()];
         if (secret.Count > 0) notes.Add($"not uploaded, as it may hold a secret: {OutputFiles.Listing([.. secret])}");
         var hasFailed = failures.Count > 0 || _left.LeftOut.Any(one => one.IsLoss && !IsUndeclared(one.Name));
         string[] said = [end.Message, .. failures, .. notes];
@@ -116,7 +116,7 @@ internal sealed class Outputs(
             // An earlier agent has made the link, or the disk has no room even for that.
         }
 
-        var all = LeftList.OfOutputs(folder).Entries;
+        var all = LeftList.OfOutputs(folder, Template).Entries;
         var saves = all.Where(one => one.Name.StartsWith($"{UnsentCheckpoint}/", StringComparison.Ordinal));
         _unsent = [.. _unsent.UnionBy(saves, one => one.Name)];
     }
@@ -130,7 +130,8 @@ internal sealed class Outputs(
         _shrunk = [.. earlier.Outputs.Where(o => sizes.TryGetValue(o.Name, out var size) && size < o.SizeBytes)
             .Select(o => o.Name)];
         _left = _left with { Entries = own };
-        var before = _inherited.Select(o => new LeftEntry(o.Name, new(FileKind.File, 0, 0, 0, 0, 0)) { Target = o.Link });
+        var file = default(FileState) with { Kind = FileKind.File };
+        var before = _inherited.Select(o => new LeftEntry(o.Name, file) { Target = o.Link });
         _files = OutputFiles.Choose(_left with { Entries = [.. own, .. before] }, Declared, MayLack);
     }
 

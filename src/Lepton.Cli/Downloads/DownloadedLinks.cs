@@ -5,7 +5,7 @@ using Lepton.Model;
 
 namespace Lepton.Cli.Downloads;
 
-/// <summary>The symbolic links and empty folders of a download. They come last, so no file goes through a link.</summary>
+/// <summary>The symbolic links and empty folders of a download. They come last, so no file goes through one.</summary>
 internal sealed class DownloadedLinks
 {
     private readonly List<(ChosenOutput Output, string Place, string? Target)> _later = [];

@@ -68,7 +68,7 @@ public sealed class OutputsTests : IAsyncDisposable
         var end = await _bench.Reports.HasEnded(assignment.Attempt);
 
         Assert.Equal(AttemptEndCause.Cancelled, end.Cause);
-        Assert.Equal("model.bin", Assert.Single(end.Artifacts).Name);
+        Assert.Equal(["model.bin", "ready"], end.Artifacts.Select(a => a.Name));
     }
 
     [Fact]

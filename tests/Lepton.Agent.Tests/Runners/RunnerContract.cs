@@ -88,7 +88,7 @@ public abstract class RunnerContract : IAsyncLifetime
     {
         await Ended(await Start("mkdir runs; echo 7 >runs/model; echo up >up"));
 
-        Assert.Equal(["runs/model", "up"], new WorkingFolder(Folder).Written().Select(file => file.Name).Order());
+        Assert.Equal(["runs/model", "up"], LeftList.OfWork(Folder).Entries.Select(file => file.Name));
     }
 
     [Fact]
