@@ -64,6 +64,7 @@ internal static class StatusCommand
         context.Print.Data(task, LeptonJson.Default.TaskDetail, t => [t.Id], t => Show(context, t));
         if (!context.Print.ForPeople) return ExitCodes.Done;
         await Preemptors.Show(context, task);
+        await LeftOutFiles.Tell(context, task);
         if (task.LastHeardAt is null) await GoodputLines.Append(context, task.Job, task.Index);
         if (task.LastHeardAt is null) await QuoteWords.Append(context, task.Job);
         return ExitCodes.Done;
@@ -81,6 +82,7 @@ internal static class StatusCommand
             var task = await context.Lepton.GetTaskAsync($"{job.Id}/0", context.Cancel);
             Show(context, task);
             await Preemptors.Show(context, task);
+            await LeftOutFiles.Tell(context, task);
         }
         else
         {
@@ -93,7 +95,6 @@ internal static class StatusCommand
         QuoteWords.Show(context.Print, job);
         await ShowDurability(context, job);
         JobEndView.Show(context, job);
-        await LeftOutFiles.Tell(context, job);
         return ExitCodes.Done;
     }
 

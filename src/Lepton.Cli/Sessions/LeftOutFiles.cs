@@ -9,12 +9,12 @@ internal static class LeftOutFiles
     private const string ListName = "left-out.txt";
     private const int LinesShown = 10;
 
-    public static async Task Tell(CommandContext context, JobSummary job)
+    public static async Task Tell(CommandContext context, TaskDetail task)
     {
-        if (!job.Labels.ContainsKey(Launchers.Label)) return;
+        if (!task.Labels.ContainsKey(Launchers.Label)) return;
         try
         {
-            var saved = await context.Lepton.ListCheckpointsAsync(job.Id, context.Cancel);
+            var saved = await context.Lepton.ListCheckpointsAsync(task.Id, context.Cancel);
             if (saved.Items is not [var set, ..]) return;
             if (!set.Files.Any(file => file is { Name: ListName, SizeBytes: > 0 })) return;
             await using var list =
@@ -22,22 +22,22 @@ internal static class LeftOutFiles
             using var reader = new StreamReader(list.Content);
             var lines = (await reader.ReadToEndAsync(context.Cancel)).TrimEnd().Split('\n');
             var shown = lines.Take(LinesShown).Select(line => string.Concat(line.Where(c => !char.IsControl(c))));
-            context.Print.Warn($"{job.Name} does not keep:\n  {string.Join("\n  ", shown)}");
+            context.Print.Warn($"{task.Name} does not keep:\n  {string.Join("\n  ", shown)}");
         }
         catch (LeptonException unknown)
         {
-            context.Print.Warn($"what {job.Name} does not keep is not known now. {unknown.Message}");
+            context.Print.Warn($"what {task.Name} does not keep is not known now. {unknown.Message}");
         }
     }
 
     /// <summary>The outcome of the command that calls this does not depend on it.</summary>
-    /// <param name="id">A job or a task.</param>
+    /// <param name="id">A task, or a job that has one.</param>
     public static async Task Tell(CommandContext context, string id)
     {
         if (!context.Print.ForPeople) return;
         try
         {
-            await Tell(context, await context.Lepton.GetJobAsync(id.Split('/')[0], context.Cancel));
+            await Tell(context, await context.Lepton.GetTaskAsync(id, context.Cancel));
         }
         catch (LeptonException)
         {

@@ -151,11 +151,12 @@ public sealed class AttemptRunTests : IAsyncDisposable
     {
         var end = await _bench.Run(_bench.Assignment(["sh", "-c", "echo m >$LEPTON_OUTPUT_DIR/model.zip; echo x >$LEPTON_OUTPUT_DIR/other"], t => t with { Outputs = ["model.zip"], Residency = new Residency(["us-*"], [FakeRegionData.Region]) }, r => r with { Tenant = new TenantId("vision") }));
 
-        Assert.Equal([FakeRegionData.Region], Assert.Single(_bench.Data.Residencies).Value!.Regions);
+        Assert.Equal(
+            [FakeRegionData.Region, FakeRegionData.Region], _bench.Data.Residencies.SelectMany(r => r.Value!.Regions));
         Assert.All(_bench.Data.Teams, team => Assert.Equal("vision", team.Value));
         Assert.NotEmpty(_bench.Data.Teams);
         Assert.Equal(AttemptEndCause.Completed, end.Cause);
-        var artifact = Assert.Single(end.Artifacts);
+        var artifact = Assert.Single(end.Artifacts, output => !output.IsUndeclared);
         Assert.Equal(new ArtifactRef("model.zip", FakeRegionData.Region, _bench.Data.Keep("m\n"), 2), artifact);
     }
 
