@@ -41,7 +41,7 @@ internal sealed class DownloadedLinks
         var failed = new List<LeptonException>();
         foreach (var same in _later.OrderBy(one => one.Target is not null).GroupBy(one => (one.Place, one.Target)))
         {
-            if (Make(same.Key.Place, same.Key.Target, replace) is { } why)
+            if (TryMake(same.Key.Place, same.Key.Target, replace) is { } why)
             {
                 var says = $"'{same.Key.Place}' of {same.First().Output.Task} is left out: {why}.";
                 failed.Add(LeptonException.Of(ProblemCodes.Conflict, says, "Choose another folder with -o."));
@@ -55,7 +55,7 @@ internal sealed class DownloadedLinks
     }
 
     /// <summary>Returns why it cannot be made, or null.</summary>
-    private string? Make(string place, string? target, bool replace)
+    private string? TryMake(string place, string? target, bool replace)
     {
         var path = Path.Combine(_folder, place);
         if (TargetPath.WhyNot(_folder, place) is { } why) return why;
