@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Lepton.Cli.Running;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -69,10 +68,6 @@ internal sealed class Workspace(CommandContext context, string name)
     public async Task<string> Continue(string ended, TimeSpan? idle, string[] changes)
     {
         if (idle is not null) changes = [$"run.env.{Launchers.IdleVariable(IdleSeconds, idle)}", .. changes];
-
-        // The launcher of an earlier release would leave files out.
-        changes = [$"run.script=\"{JsonEncodedText.Encode(Script)}\"", .. changes];
-
         // Under this key, two commands at the same time start one job.
         var options = new RetryOptions { Resume = true, Changes = [.. changes], IdempotencyKey = $"dev-{ended}" };
         var accepted = await Submitting.Judged(() => context.Lepton.RetryJobAsync(ended, options, context.Cancel));
