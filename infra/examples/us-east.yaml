@@ -45,13 +45,10 @@ rebalancing:                       # running work that is better off in another 
   minimumRun: 10m                  # what began or moved later than that stays
   nearlyDone: 15m                  # what ends sooner stays
   within: propose                  # moves to other nodes of this region: off; propose: explain says what would help; automatic
-retention:
-  jobs: 7d                         # after their end; a repeated submit is recognised for so long
-  guests: 7d
-  logs: 7d
-  artifacts: 7d
-  logBytes: 20GiB
-  artifactBytes: 200GiB
+retention:                         # jobs, their files and their logs stay until somebody deletes them
+  # jobs: 90d                      # delete jobs so long after their end
+  # artifactBytes: 2TiB            # beyond this, delete working files, and then outputs, of the oldest jobs
+  artifacts: 7d                    # copies, and uploads that no job names
   audit: 90d                       # who did what
   auditEntries: 200000
   sweepEvery: 10m

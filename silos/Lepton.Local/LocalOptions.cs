@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Lepton.Hosting;
 using Lepton.Linux;
 
 namespace Lepton.Local;
@@ -22,8 +23,8 @@ public sealed record LocalOptions
     /// <summary>The regions that this process hosts; empty: all. The others are hosted by other processes of this machine, started with the same names and ports.</summary>
     public IReadOnlyList<string> Only { get; init; } = [];
 
-    /// <summary>How long ended jobs, logs and artifacts are kept.</summary>
-    public TimeSpan Retain { get; init; } = TimeSpan.FromDays(7);
+    /// <summary>How long ended jobs, logs and artifacts are kept. By default they stay.</summary>
+    public TimeSpan Retain { get; init; } = new RetentionOptions().Jobs;
 
     /// <summary>First HTTP port; the second region takes the next one, and so on.</summary>
     public required int HttpPort { get; init; }
@@ -95,7 +96,13 @@ public sealed record LocalOptions
         var home = new Option<string>("--home") { Description = "Folder for all state.", DefaultValueFactory = _ => DefaultHome, HelpName = "DIR" };
         var regions = new Option<string>("--regions") { Description = "Names, separated by commas.", DefaultValueFactory = _ => "us-east,eu-west,ap-south", HelpName = "NAMES" };
         var only = new Option<string>("--only") { Description = "Host only these of the regions; others are hosted by other processes with the same --regions and ports.", DefaultValueFactory = _ => "", HelpName = "NAMES" };
-        var retain = new Option<TimeSpan>("--retain") { Description = "How long ended jobs, logs and artifacts are kept: 7d, 6h, 90m, 120s. At least 1m.", DefaultValueFactory = _ => TimeSpan.FromDays(7), CustomParser = Duration, HelpName = "TIME" };
+        var retain = new Option<TimeSpan?>("--retain")
+        {
+            Description = "Delete ended jobs with their logs and files after this time: 7d, 6h, 90m, 120s. "
+                + "At least 1m. Default: they stay.",
+            CustomParser = result => Duration(result),
+            HelpName = "TIME",
+        };
         var http = Port("--port", "First HTTP port; one for each region from here on.", 8080);
         var silo = Port("--silo-port", "First silo port.", 11111);
         var gateway = Port("--gateway-port", "First gateway port.", 30001);
@@ -167,7 +174,7 @@ public sealed record LocalOptions
                 Home = Path.GetFullPath(parsed.GetValue(home)!),
                 Regions = Names(parsed.GetValue(regions)!),
                 Only = Names(parsed.GetValue(only)!),
-                Retain = parsed.GetValue(retain),
+                Retain = parsed.GetValue(retain) ?? new RetentionOptions().Jobs,
                 HttpPort = parsed.GetValue(http),
                 SiloPort = parsed.GetValue(silo),
                 GatewayPort = parsed.GetValue(gateway),

@@ -70,7 +70,7 @@ internal static class LeptonCommand
                 WaitCommand.Create(runner), CancelCommand.Create(runner), RetryCommand.Create(runner),
                 UpdateCommands.Update(runner), UpdateCommands.Hold(runner), UpdateCommands.Release(runner),
                 QueueCommand.Create(runner),
-                CheckpointsCommand.Create(runner), KeepCommand.Create(runner),
+                CheckpointsCommand.Create(runner), KeepCommand.Create(runner), DeleteCommand.Create(runner),
                 ServiceCommands.List(runner), ServiceCommands.Create(runner),
                 ScheduleCommands.List(runner), ScheduleCommands.Create(runner),
                 MoveCommand.Create(runner), PlanCommands.Rebalance(runner),

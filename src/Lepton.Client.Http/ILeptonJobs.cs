@@ -85,6 +85,13 @@ public interface ILeptonJobs
     Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} keeps no job.");
 
+    /// <summary>
+    /// Deletes ended jobs with their files and logs, or only their working files. A filter takes one page of jobs with
+    /// each call; <see cref="LeptonDeletions.DeleteAllAsync"/> takes all.
+    /// </summary>
+    Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} deletes no job.");
+
     /// <summary>Asks all tasks of a job to end. Returns when the wish is durable; the tasks end later.</summary>
     Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default);
 }

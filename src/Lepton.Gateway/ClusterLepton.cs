@@ -330,6 +330,9 @@ public sealed class ClusterLepton : ILepton
     public Task<JobChange> ReleaseJobAsync(string id, CancellationToken cancel = default) =>
         _topics.Updates.ReleaseJobAsync(id, cancel);
 
+    public Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default) =>
+        _topics.Deletions.DeleteJobsAsync(options, cancel);
+
     public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         _topics.Jobs.KeepJobAsync(id, keep, cancel);
 

@@ -13,6 +13,9 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
 {
     private const int CandidatesShown = 5;
 
+    /// <summary>Finds a deleted job by the start of its id, so that people hear who has deleted it.</summary>
+    public Func<JobId, CancellationToken, Task<JobId?>>? Deleted { get; init; }
+
     /// <exception cref="LeptonException">No such job, or several.</exception>
     public async Task<JobId> Job(string text, CancellationToken cancel)
     {
@@ -30,7 +33,9 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
         // The owner of a buddy job may have left the fleet.
         if (new JobId(new RegionId(text[..dot]), prefix) is var whole && whole.IsBuddy() && dot > 0) return whole;
         var region = directory.RegionNamed(text[..dot], text);
-        return prefix.Length == CrockfordBase32.Length128 ? new JobId(region, prefix) : One(text, await In(region, prefix, cancel), []);
+        if (prefix.Length == CrockfordBase32.Length128) return new JobId(region, prefix);
+        var found = await In(region, prefix, cancel);
+        return (found.Total == 0 ? await DeletedIn([region], prefix, cancel) : null) ?? One(text, found, []);
     }
 
     /// <summary>A task id; or a job's id, with no index: null.</summary>
@@ -64,7 +69,19 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
             }
         }
 
+        var regions = directory.Regions.Select(r => r.Region).Where(_ => found.Count + missing.Count == 0);
+        if (await DeletedIn(regions, prefix, cancel) is { } deleted) return deleted;
         return One(text, new Page<JobSummary> { Items = [.. found], Total = found.Count, Truncated = false }, missing);
+    }
+
+    private async Task<JobId?> DeletedIn(IEnumerable<RegionId> regions, string prefix, CancellationToken cancel)
+    {
+        foreach (var region in Deleted is null ? [] : regions)
+        {
+            if (await Deleted!(new JobId(region, prefix), cancel) is { } job) return job;
+        }
+
+        return null;
     }
 
     /// <summary>Ids are shown in capitals, and names of jobs have none.</summary>
@@ -110,7 +127,7 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
             ? LeptonException.Of(
                 ProblemCodes.NotFound,
                 $"There is no job '{text}'.",
-                "Its record may be past retention. List the jobs with `lepton jobs`.")
+                "It may have been deleted. List the jobs with `lepton jobs`.")
             : Unknown(text, missing);
     }
 

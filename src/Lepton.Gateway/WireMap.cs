@@ -110,6 +110,7 @@ internal static class WireMap
         Kept = j.IsKept == true ? true : null,
         Durability = j.Job.IsBuddy() ? "buddy" : null,
         ExpiresAt = j.ExpiresAt,
+        Deleted = j.Deletions.IsDefaultOrEmpty ? null : [.. j.Deletions.Select(DeletionMap.Of)],
         WaitsFor = j.Awaited.IsDefaultOrEmpty || j.EndedAt is not null ? null : [.. j.Awaited.Select(a => $"{a}")],
         Incidents = j.Incidents.IsDefaultOrEmpty ? null : [.. j.Incidents.Select(one => IncidentMap.Of(one, j.Spec))],
         Webhooks = j.Spec.Notify.IsDefaultOrEmpty ? null : [.. j.Spec.Notify.Select(name => WebhookOf(name, j))],

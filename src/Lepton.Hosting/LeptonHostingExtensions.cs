@@ -126,7 +126,9 @@ public static class LeptonHostingExtensions
                 provider.GetService<IMachineKey>()));
         }
 
-        services.AddHostedService<RetentionService>();
+        services.AddSingleton<RetentionService>();
+        services.AddSingleton<IDeletionHost>(provider => provider.GetRequiredService<RetentionService>());
+        services.AddHostedService(provider => provider.GetRequiredService<RetentionService>());
         return services;
     }
 

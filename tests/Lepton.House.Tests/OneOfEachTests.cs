@@ -44,6 +44,24 @@ public sealed class OneOfEachTests
     public void Units_are_read_by_SizeText_and_DurationText() =>
         OnlyIn("Specs/(Units|Converting)|BarFrame", @"(?i)""Gi?B?"" (or|=>)|""KMGT|""smhd|['""]h['""] =>|\(\?<h>");
 
+    /// <summary>The exceptions are the stores below it, rows of other things, and ranges that were merged.</summary>
+    [Fact]
+    public void Only_Deleter_removes_artifacts_logs_and_rows_of_jobs()
+    {
+        const string Deleter = @"/Retention/Deleter\.cs";
+        OnlyIn(Deleter + "|/Storage/(Postgres|Sqlite)/", @"\.Purge\(|FileLogStore\.Remove\(");
+        OnlyIn(Deleter + @"|/RegionArtifacts\.cs", @"(?i)(artifacts|blobs|\.Local)[!?]?\.Remove\(");
+        OnlyIn(
+            Deleter + @"|/(HeldRows|RegionGrainStorage|MemoryRegionStore|AuditCopies|SegmentWriter)\.cs",
+            @"RowWrite\([^;]*, null\)");
+        OnlyIn(@"/(RegionArtifacts|DeletedFileRelease)\.cs", @"\bDateBack\(");
+        OnlyIn(
+            @"^(?!src/Lepton\.Hosting/(Artifacts|Blobs|Buckets|Data|Logs|Maps|Retention)/)"
+            + @"|/(FolderBlobStore|FolderNotes|BucketCopies|UploadJournal|IncomingFiles?|FileLogStore|LogFolder"
+            + @"|ResultParts)\.cs",
+            @"(?i)(file|directory|folder)\.Delete\(");
+    }
+
     [Fact]
     public void Only_Readable_chooses_the_unit_of_a_size() =>
         OnlyIn(@"/Readable\.cs", @"""KiB"", ""MiB""|\} KiB""\)[,;]");

@@ -4,6 +4,7 @@ using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Model;
 using Lepton.Regions;
+using Lepton.Silo.Tests.SignIn;
 using Lepton.Tests.Shared;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans;
@@ -83,8 +84,14 @@ public sealed class LedgerTests : IDisposable
             sum = (await lepton.GetCostAsync(attempts, Cancel)).Usd;
             Assert.Equal(2 * (10 + 11 + 12), sum);
 
-            var sweep = new RowSweep(region.Services.GetRequiredService<IRegionStore>(), new RetentionOptions());
-            await sweep.Run(DateTimeOffset.UtcNow.AddYears(1), Cancel);
+            await SignedInFleet.Eventually("the jobs to expire", async () =>
+            {
+                using var retention = ActivatorUtilities.CreateInstance<RetentionService>(
+                    region.Services, new RetentionOptions { Jobs = TimeSpan.Zero });
+                await retention.Sweep(Cancel);
+                return !await region.Services.GetRequiredService<IRegionStore>().Scan(new("task/", false), Cancel)
+                    .AnyAsync(Cancel);
+            });
         }
 
         await using var again = await RegionHost.Start(Configuration(usd: 7), Cancel);

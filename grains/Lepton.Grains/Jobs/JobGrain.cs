@@ -79,17 +79,41 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         }),
         PublishOutputs order when Machine?.Row is JobRow job
             && Host.Publisher is { } publisher => Publish(job, order, publisher),
+        DeleteJob delete => Delete(delete),
         AskDeletions ask => Deleted(ask),
         _ => base.Ask(message),
     };
+
+    private async Task<Reply> Delete(DeleteJob delete)
+    {
+        var (job, part) = (Machine?.Row as JobRow, delete.Deletion.Part);
+        var bytes = 0L;
+        if (job is { EndedAt: not null, IsKept: false } && delete.Deletion.Reason == DeletionReason.Person)
+        {
+            var rows = Setup.Store.Scan(new(TaskRow.PrefixOf(job.Job), false), default)
+                .Concat(Setup.Store.Scan(new(RangeRow.PrefixOf(job.Job), false), default));
+            await foreach (var row in rows.Select(record => record.Value.Row).Prepend(job))
+            {
+                bytes += JobDeletions.BytesOf(row, part, job.Deletions);
+            }
+        }
+
+        var reply = await base.Ask(delete);
+        if (reply is not DeletionDone done) return reply;
+        if (job is not null && !delete.IsDryRun && part != DeletedPart.Logs) Host.Deletions?.Recorded(job.Job);
+        return done with { Bytes = bytes };
+    }
 
     private async Task<Reply> Deleted(AskDeletions ask)
     {
         var deleted = new List<JobDeleted>();
         foreach (var job in ask.Jobs)
         {
-            var record = await Setup.Store.Read(JobRow.KeyOf(job), CancellationToken.None);
-            if (JobDeleted.In(record?.Value.Row) is { } one) deleted.Add(one);
+            // People type only the start of an id.
+            var rows = job.Key.Length < BuddyJobs.KeyLength
+                ? await Setup.Store.Scan(new(JobRow.KeyOf(job), false), default).Take(FewTasks).ToListAsync()
+                : [(await Setup.Store.Read(JobRow.KeyOf(job), CancellationToken.None))!];
+            deleted.AddRange(rows.Select(record => JobDeleted.In(record?.Value.Row)).OfType<JobDeleted>());
         }
 
         return new JobsDeleted([.. deleted]);

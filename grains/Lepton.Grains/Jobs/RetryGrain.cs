@@ -50,10 +50,11 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
     private static async Task TakeOver(IRegionStore rows, JobId of, JobId to, Dictionary<int, int> newIndexes)
     {
         var batch = new List<RowWrite>(RowsPerWrite);
+        var job = (await rows.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row as JobRow;
         await foreach (var row in RowsOf(rows, of))
         {
             if (!newIndexes.TryGetValue(row.Task.Index, out var index)) continue;
-            var taken = RetryPlan.TakeOver(row, to) with { Task = new TaskId(to, index) };
+            var taken = RetryPlan.TakeOver(row.Without(job?.Deletions ?? []), to) with { Task = new TaskId(to, index) };
             batch.Add(new RowWrite(taken.Key, 0, new StoredMachine(taken, [])));
             if (batch.Count == RowsPerWrite) await Write(rows, batch);
         }

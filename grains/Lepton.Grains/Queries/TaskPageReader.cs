@@ -267,6 +267,7 @@ internal sealed class TaskPageReader
             };
         }
 
+        row = row.Without(job.Deletions);
         var current = row.Current;
         var end = current?.End;
         var seen = group.Seen(index, row.Phase, job.Accepted, job.EndedAt is not null);

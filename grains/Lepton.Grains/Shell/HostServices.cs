@@ -25,6 +25,7 @@ internal sealed record HostServices(
     JoinedClusters? JoinedClusters = null,
     Func<RegionCertificate>? Certificate = null,
     Func<ImmutableArray<StoreReport>>? Buckets = null,
+    IDeletionHost? Deletions = null,
     SiloAccess? Access = null,
     IStoredFiles? StoredFiles = null);
 

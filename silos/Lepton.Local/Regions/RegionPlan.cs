@@ -52,7 +52,7 @@ public sealed record RegionPlan(RegionId Region, int HttpPort, int SiloPort, int
     private static RetentionOptions RetentionOf(TimeSpan retain)
     {
         var standard = new RetentionOptions();
-        return new()
+        return retain >= standard.Jobs ? standard : new()
         {
             Jobs = retain,
             Guests = retain,

@@ -38,6 +38,16 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var lists = ObjectOf(
             ("jobs", ListOf(Text)), ("live", ListOf(Text)), ("ended", ListOf(Text)), ("indexes", ListOf(Text)));
         Answer(claims, 200, "The active jobs, and the hashes that active and ended jobs name.", Json, lists);
+        var claim = ObjectOf(
+            ("kind", Integer), ("name", Text), ("standing", Integer), ("region?", Text), ("job?", Text),
+            ("endedAt?", Text), ("isActiveWorkingFile?", new OpenApiSchema { Type = JsonSchemaType.Boolean }),
+            ("rows?", LongInteger));
+        var some = data.Add(HttpMethod.Post, "/data/claims", "FindClaims", "Ask which of some files its jobs need");
+        some.RequestBody = Body(Binary, new OpenApiSchema { Type = JsonSchemaType.String, Format = "binary" });
+        Answer(some, 200, "The claims on the files, which are named by eight bytes of each hash.", Json, ListOf(claim));
+        var deleted = data.Add(HttpMethod.Post, "/data/deleted", "TellDeleted", "Say which jobs and files are deleted");
+        deleted.RequestBody = Body(Json, ObjectOf(("files", ListOf(claim)), ("jobs", ListOf(Text)), ("at", Text)));
+        Answer(deleted, 204, "The region gives up what no other job needs.");
         var secrets = data.Add(
             HttpMethod.Get, $"/data/secrets/{Attempt}", "ReadAttemptSecrets", "Read the secrets of a running attempt");
         var values = new OpenApiSchema { Type = JsonSchemaType.Object, AdditionalProperties = Text };

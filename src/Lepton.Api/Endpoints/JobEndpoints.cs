@@ -43,11 +43,12 @@ internal static class JobEndpoints
             .Takes("failed", "resume", "set", "task")
             .Produces<SubmitAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415, 422);
         api.MapPut("/jobs/{id}/keep", (string id, ILepton l, CancellationToken c) => Keep(id, true, l, c))
-            .WithName("KeepJob").WithTags("jobs").WithSummary("Protect the job, its outputs and logs from retention")
+            .WithName("KeepJob").WithTags("jobs").WithSummary("Protect the job, its outputs and logs from deletion")
             .Takes().Produces<JobDetail>().Fails(404, 409, 415);
         api.MapDelete("/jobs/{id}/keep", (string id, ILepton l, CancellationToken c) => Keep(id, false, l, c))
             .WithName("ReleaseJob").WithTags("jobs").WithSummary("Leave the job to retention again")
             .Takes().Produces<JobDetail>().Fails(404, 409, 415);
+        DeletionEndpoint.Map(api);
         api.MapDelete("/jobs/{id}", Cancel)
             .WithName("CancelJob").WithTags("jobs")
             .WithSummary("Ask all tasks of the job to end; answers once the request is durable")

@@ -96,6 +96,7 @@ internal static class RouteRules
         POST    api/v1/jobs/{id}:update                             submitter
         POST    api/v1/jobs/{id}:hold                               submitter
         POST    api/v1/jobs/{id}:release                            submitter
+        POST    api/v1/jobs:delete                                  submitter
         PUT     api/v1/jobs/{id}/keep                               submitter
         DELETE  api/v1/jobs/{id}/keep                               submitter
         POST    api/v1/secrets                                      submitter
@@ -186,6 +187,8 @@ internal static class RouteRules
         POST    data/maps/{job}/{index:int}/{attempt:int}           machine
         GET     data/maps/{job}/{index:int}/{attempt:int}/results/{step} machine
         GET     data/claims                                         machine
+        POST    data/claims                                         machine
+        POST    data/deleted                                        machine
         GET     data/secrets/{job}/{index:int}/{attempt:int}        machine
         GET     data/logs/{job}/{index:int}/{attempt:int}           machine
         POST    data/logs/{job}/{index:int}/{attempt:int}           machine

@@ -31,6 +31,9 @@ internal sealed record OutputChoice
 
     public required IReadOnlyList<TaskSummary> Tasks { get; init; }
 
+    /// <summary>What was deleted of the job's files, in words.</summary>
+    public IReadOnlyList<string> Deleted { get; init; } = [];
+
     public long Bytes => Files.Sum(f => f.File.SizeBytes);
 
     /// <param name="id">A job; or a task, written with its index.</param>
@@ -66,6 +69,7 @@ internal sealed record OutputChoice
             Job = job.Id,
             Name = job.Name,
             IsOneTask = one is not null,
+            Deleted = [.. RetentionWords.Deleted(job, withLogs: false)],
             Files = meant,
             Tasks = chosen,
             Unsuccessful = [.. chosen.Where(t => writers.Contains(t.Id) && !TaskStates.HasSucceeded(t.State))],
@@ -80,6 +84,7 @@ internal sealed record OutputChoice
     /// <summary>What is to be said of a choice of nothing.</summary>
     public (string Says, string Hint) WhyNothing(IReadOnlyList<string> patterns)
     {
+        if (Deleted is [.., var last]) return ($"Job {Job} has no such files: {last}.", "Run the job again.");
         var asked = string.Join(" or ", patterns.Select(p => $"'{p}'"));
         if (All > 0) return ($"No output matches {asked}.", $"`lepton outputs {Job}` lists them all.");
         var whose = IsOneTask ? "The task" : $"Job {Job}";
@@ -91,6 +96,7 @@ internal sealed record OutputChoice
 
     public void NoteUnfinished(CommandContext context)
     {
+        foreach (var line in Deleted) context.Print.Note(line);
         if (Unfinished > 0) context.Print.Note($"{Words.Count(Unfinished, "task")} not finished: more may come");
         if (Unsuccessful.Count == 0) return;
         var named = Unsuccessful.Take(NamesShown)

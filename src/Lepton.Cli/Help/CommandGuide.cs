@@ -47,6 +47,7 @@ internal static class CommandGuide
             "compare last --by accuracy --highest --top 3",
             "checkpoints last/0 --download saved",
             "keep last",
+            "delete --older-than 30d --working-files --dry-run",
         ]),
         ("Develop and debug",
         [

@@ -25,6 +25,7 @@ internal static class JobEndView
             }
         }
 
+        foreach (var line in RetentionWords.Deleted(job, withLogs: true)) context.Print.Line(line);
         RetentionWords.Note(context, job);
     }
 

@@ -18,6 +18,16 @@ public readonly record struct JobHandle(ILepton Lepton, string Id)
     public Task<CancelAccepted> CancelAsync(CancelOptions? options = null, CancellationToken cancel = default) =>
         Lepton.CancelJobAsync(Id, options ?? new CancelOptions(), cancel);
 
+    /// <summary>Deletes the ended job with its files and logs, or only its working files.</summary>
+    /// <exception cref="LeptonException">It has not ended, or it is kept.</exception>
+    public async Task<DeletedJob> DeleteAsync(
+        bool workingFilesOnly = false, bool dryRun = false, CancellationToken cancel = default)
+    {
+        var options = new DeleteOptions { Ids = [Id], WorkingFilesOnly = workingFilesOnly, DryRun = dryRun };
+        var job = (await Lepton.DeleteJobsAsync(options, cancel).ConfigureAwait(false)).Items[0];
+        return job.Skipped is { } problem ? throw new LeptonException(problem) : job;
+    }
+
     public Task<JobGoodput> GetGoodputAsync(CancellationToken cancel = default) =>
         Lepton.GetGoodputAsync(Id, null, cancel);
 

@@ -93,6 +93,26 @@ public sealed partial class HttpLepton
             cancel);
     }
 
+    public Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default)
+    {
+        var age = (long?)options.OlderThan?.TotalMilliseconds is { } ms ? FormattableString.Invariant($"{ms}ms") : null;
+        var query = new Query("api/v1/jobs:delete").With("olderThan", age).With("cursor", options.Cursor)
+            .With("workingFiles", options.WorkingFilesOnly).With("dryRun", options.DryRun);
+        var filter = options.Filter ?? new();
+        (string, string?)[] choice =
+        [
+            ("name", filter.Name), ("queue", filter.Queue), ("user", filter.User), ("id", filter.IdPrefix),
+            ("owner", filter.Owner), ("filter", filter.Filter), ("live", filter.LiveOnly ? "true" : null),
+            ("state", filter.States.IsEmpty ? null : string.Join(',', filter.States)),
+            .. options.Ids.Select(id => ("job", (string?)id)),
+            .. filter.Labels.Select(label => ("label", (string?)$"{label.Key}={label.Value}")),
+        ];
+
+        // The server refuses a blank value. An empty one would be left out, and so choose more jobs.
+        foreach (var (name, value) in choice) query.With(name, value is "" ? " " : value);
+        return Read(() => Post(query.ToString(), "{}", null), LeptonJson.Default.DeletionReport, cancel);
+    }
+
     public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default)
     {
         var query = new Query($"api/v1/jobs/{Query.Segments(id)}/ends")

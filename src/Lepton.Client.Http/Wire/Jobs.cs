@@ -168,8 +168,11 @@ public sealed record JobDetail : JobSummary
     /// <summary>Retention leaves the job, its outputs, checkpoints and logs alone. Absent: it does not.</summary>
     public bool? Kept { get; init; }
 
-    /// <summary>When retention removes the job and its outputs. Absent: it is not over, or it is kept.</summary>
+    /// <summary>When retention removes the job and its outputs. Absent: no rule will.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The parts of it that were deleted, oldest first. Absent: none.</summary>
+    public ImmutableArray<JobDeletion>? Deleted { get; init; }
 
     /// <summary>The other jobs that it still waits for. Absent: none.</summary>
     public ImmutableArray<string>? WaitsFor { get; init; }

@@ -15,6 +15,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(SubmitAccepted))]
 [JsonSerializable(typeof(SpecCheck))]
 [JsonSerializable(typeof(SubmitOutlook))]
+[JsonSerializable(typeof(DeletionReport))]
 [JsonSerializable(typeof(JobDetail))]
 [JsonSerializable(typeof(JobChange))]
 [JsonSerializable(typeof(QueueChange))]

@@ -106,6 +106,9 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<JobChange> ReleaseJobAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.ReleaseJobAsync(id, cancel), cancel);
 
+    public Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default) =>
+        Ask(lepton => lepton.DeleteJobsAsync(options, cancel), cancel);
+
     public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         Ask(lepton => lepton.KeepJobAsync(id, keep, cancel), cancel);
 

@@ -67,6 +67,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown, state.Time);
 
+    public DeletionTopic Deletions => new(caller, state.Time, state.Asker, Ids, Finder, JobLists);
+
     public UpdateTopic Updates => new(caller, state.Time, state.Asker, state.Fleet, Ids, Finder, state.Intake, Checks);
 
     public EndsTopic Ends => new(caller, state.Directory, state.Time, state.Asker, Ids, Peers, Own, Finder, Settings);
@@ -174,7 +176,10 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     private BuddyChoice Buddies => new(state.Directory, state.Time, state.Asker, state.Fleet);
 
-    private IdResolver Ids => new(state.Directory, JobLists.ListJobsAsync);
+    private IdResolver Ids => new(state.Directory, JobLists.ListJobsAsync)
+    {
+        Deleted = (start, cancel) => JobFinder.DeletedLike(start, caller, state.Asker, cancel),
+    };
 
     private ServerSettings Settings => state.Settings;
 }

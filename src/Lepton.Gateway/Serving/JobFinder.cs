@@ -12,8 +12,26 @@ internal sealed class JobFinder(Caller caller, MachineAsker asker, IdResolver id
     /// </summary>
     public async Task<JobDescription> Describe(JobId job, CancellationToken cancel)
     {
-        var known = await asker.Ask<JobDescription>(Address.Of(job), new DescribeJob(job), cancel);
-        return caller.Sees(known.Spec.Tenant) ? known : throw LeptonException.Of(
+        var (known, gone) = await DescribeOrDeleted(job, cancel);
+        return known ?? throw LeptonException.Of(ProblemCodes.NotFound, $"Job {job} was {gone!.Words}.");
+    }
+
+    /// <summary>The deleted job of the caller whose id begins so; null: there is not exactly one.</summary>
+    public static async Task<JobId?> DeletedLike(JobId start, Caller asking, MachineAsker asker, CancellationToken stop)
+    {
+        var found = await asker.Try<JobsDeleted>(Address.Of(start), new AskDeletions([start]), stop);
+        return found?.Jobs.Where(one => one.Team is { } team && asking.Sees(team)).ToList() is [var only]
+            ? only.Job
+            : null;
+    }
+
+    public async Task<(JobDescription? Job, Deletion? Gone)> DescribeOrDeleted(JobId job, CancellationToken cancel)
+    {
+        var (to, ask) = (Address.Of(job), new DescribeJob(job));
+        var reply = await asker.AskHolder(to, ask, cancel);
+        if (reply is Refused { Deleted: { Team: { } team } gone } && caller.Sees(team)) return (null, gone.Deletion);
+        var known = MachineAsker.Expect<JobDescription>(to, ask, reply);
+        return caller.Sees(known.Spec.Tenant) ? (known, null) : throw LeptonException.Of(
             ProblemCodes.NotFound,
             $"Job {job} is not known in region {job.Owner}.",
             "It may have been submitted elsewhere, or its record may be past retention.",

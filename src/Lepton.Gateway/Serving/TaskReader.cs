@@ -19,7 +19,8 @@ internal sealed class TaskReader(MachineAsker asker, Func<ArtifactRef, Cancellat
             overlay = overlay with { Devices = overlay.Devices ?? elsewhere.GetValueOrDefault(task) };
         }
 
-        var row = await new FullOutputs(openArtifact) { IsUnlimited = true }.Of((await record)?.Row, cancel);
+        var stored = (await record)?.Row.Without(job.Deletions);
+        var row = await new FullOutputs(openArtifact) { IsUnlimited = true }.Of(stored, cancel);
         var elastic = ElasticMap.Of(job.Spec.GroupOf(task.Index), job.EndedAt is null ? seen?.Sizes ?? [] : []);
         return WireMap.Of(task, job, row, overlay) with { Elastic = elastic };
     }

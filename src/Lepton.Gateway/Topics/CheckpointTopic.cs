@@ -56,6 +56,12 @@ internal sealed class CheckpointTopic(
         served.RequireServedHere(job, task, "checkpoints", $"lepton checkpoints {task}");
         var row = (await asker.Find<TaskDescription>(Address.Of(task), new DescribeTask(task), cancel))?.Row;
         var sets = row?.CheckpointsNewestFirst().Union(row.SetsNotResumed()).Select(set => CheckpointMap.Of(set, row));
+        if (sets?.FirstOrDefault() is { } last && DeletionMap.Explain(
+            job, DeletedPart.Files, IndexOf(last).Region, $"The checkpoints of {task} were") is { } deleted)
+        {
+            throw deleted;
+        }
+
         return (task, row, [.. sets ?? []]);
     }
 

@@ -65,7 +65,9 @@ internal sealed class CostTopic(
         var isOfAll = filter.Owner is null && !terms.Contains("job");
         var removed = (isOfAll ? fleetMembers?.RemovedRegions() : null)?.Where(one => one.Value > whole.From) ?? [];
         var report = await CostOfAll(whole, removed.ToDictionary(), cancel);
-        var retained = isOfAll && whole.Source is null ? views.Max(view => view.LedgerOnlyBefore) : null;
+        var retained = isOfAll && whole.Source is null
+            ? views.Max(view => view.KeepsJobs ? null : view.LedgerOnlyBefore)
+            : null;
         if (whole.From < retained) report = report with { Truncated = true, RetainedFrom = retained };
         return report with { Source = source, Budgets = budgets.IsEmpty ? null : budgets };
     }

@@ -33,8 +33,10 @@ internal sealed class OutputTopic(
             var isPublished = job.Spec.GroupOf(taskId.Index).Publishes(taskId.Index, job.Accepted);
             var published = isPublished ? row?.Current?.End?.Artifacts ?? [] : [];
             output = await outputIndex.Find(published, name, openContent, cancel)
-                ?? await FindWorkingFile(isPublished ? row : null, name, cancel)
-                ?? throw NoOutput(await reader.Read(taskId, job, cancel), name);
+                ?? await FindWorkingFile(isPublished ? row?.Without(job.Deletions) : null, name, cancel)
+                ?? throw DeletionMap.Explain(
+                    job, DeletedPart.WorkingFiles, region, $"{taskId} has no output '{name}'. Its working files were")
+                ?? NoOutput(await reader.Read(taskId, job, cancel), name);
             region = output.Region;
             var content = await openContent(output, cancel);
             content.Position = offset;
@@ -52,7 +54,8 @@ internal sealed class OutputTopic(
         }
         catch (FileNotFoundException e)
         {
-            throw LeptonException.Of(ProblemCodes.NotFound, e.Message, inner: e);
+            throw DeletionMap.Explain(job, DeletedPart.Files, region, $"The output '{name}' of {taskId} was")
+                ?? LeptonException.Of(ProblemCodes.NotFound, e.Message, inner: e);
         }
         catch (StoreUnavailableException e)
         {

@@ -44,6 +44,8 @@ internal sealed class RegionArtifacts : IDisposable
     /// <summary>The capped links, by the name of the region that they lead to.</summary>
     public Dictionary<string, LinkLimit> LinkLimits { get; private set; } = [];
 
+    public RegionId Region => _self;
+
     public long MovedBytes => Interlocked.Read(ref _movedBytes);
 
     public long TotalBytes => Interlocked.Read(ref _totalBytes);
@@ -108,6 +110,7 @@ internal sealed class RegionArtifacts : IDisposable
             var before = await _blobs.Touch(hash, _time.GetUtcNow(), never) ? await _blobs.Find(hash, never) : null;
             if (before is not null)
             {
+                await _blobs.Notes.MarkReused(hash, never);
                 await Widen(hash, notes, never);
                 if (!before.Value.IsInBucket) return;
             }
@@ -158,6 +161,42 @@ internal sealed class RegionArtifacts : IDisposable
         catch (IOException e)
         {
             throw new StoreUnavailableException($"Artifact {sha256} cannot be read: {e.Message}", false, e);
+        }
+    }
+
+    /// <summary>Opens an index of any size without counting a use; null if it is not here.</summary>
+    public async ValueTask<Stream?> Look(string sha256, CancellationToken cancel) =>
+        await _blobs.Open(sha256, 0, cancel);
+
+    /// <summary>Notes that a sender will rely on an artifact instead of uploading it, if it is here.</summary>
+    public async Task NoteReuse(string sha256, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        await TurnOf(sha256).WaitAsync(cancel);
+        try
+        {
+            if (await _blobs.Touch(sha256, _time.GetUtcNow(), cancel)) await _blobs.Notes.MarkReused(sha256, cancel);
+        }
+        finally
+        {
+            TurnOf(sha256).Release();
+        }
+    }
+
+    /// <summary>Sets an artifact's last use back if that is allowed. Null: it is not here.</summary>
+    /// <param name="may">Gets the artifact, and whether anybody but its first sender has ever sent it.</param>
+    public async Task<bool?> DateBack(
+        string sha256, DateTimeOffset usedAt, Func<BlobInfo, bool, bool> may, CancellationToken cancel)
+    {
+        await TurnOf(sha256).WaitAsync(cancel);
+        try
+        {
+            if (await _blobs.Find(sha256, cancel) is not { } blob) return null;
+            return may(blob, await _blobs.Notes.IsReused(sha256, cancel)) && await _blobs.Touch(sha256, usedAt, cancel);
+        }
+        finally
+        {
+            TurnOf(sha256).Release();
         }
     }
 

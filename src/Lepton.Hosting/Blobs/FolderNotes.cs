@@ -5,7 +5,8 @@ namespace Lepton.Hosting;
 
 /// <summary>
 /// Notes as files beside a blob: <c>.within</c> has a region in each line, the folder <c>.teams</c> an empty file for
-/// each team, and <c>.checkpoint</c> is empty. Uploaders are empty files <c>brought/NODE/SHA256</c>.
+/// each team, and <c>.checkpoint</c> and <c>.reused</c> are empty. Uploaders are empty files
+/// <c>brought/NODE/SHA256</c>.
 /// </summary>
 /// <remarks>With a file for each team and node, silos that share the folder never overwrite each other.</remarks>
 internal sealed class FolderNotes(BlobFolder folder) : IBlobNotes
@@ -13,6 +14,7 @@ internal sealed class FolderNotes(BlobFolder folder) : IBlobNotes
     private const string RegionsEnding = ".within";
     private const string TeamsEnding = ".teams";
     private const string CheckpointEnding = ".checkpoint";
+    private const string ReusedEnding = ".reused";
 
     private readonly string _uploaders = Path.Combine(folder.Root, "brought");
 
@@ -39,6 +41,17 @@ internal sealed class FolderNotes(BlobFolder folder) : IBlobNotes
 
     public ValueTask MarkCheckpoint(string sha256, CancellationToken cancel) =>
         folder.Run(() => File.WriteAllBytes(folder.PathOf(sha256) + CheckpointEnding, []));
+
+    public ValueTask MarkReused(string sha256, CancellationToken cancel) => folder.Run(() =>
+    {
+        var note = folder.PathOf(sha256) + ReusedEnding;
+        if (File.Exists(note)) return;
+        Directory.CreateDirectory(Path.GetDirectoryName(note)!);
+        File.WriteAllBytes(note, []);
+    });
+
+    public ValueTask<bool> IsReused(string sha256, CancellationToken cancel) =>
+        new(File.Exists(folder.PathOf(sha256) + ReusedEnding));
 
     public ValueTask<bool> HasUploader(string sha256, string node, CancellationToken cancel) =>
         new(File.Exists(Path.Combine(_uploaders, node, sha256)));
@@ -75,6 +88,7 @@ internal sealed class FolderNotes(BlobFolder folder) : IBlobNotes
         File.Delete(blob + RegionsEnding);
         RemoveTeams(blob);
         File.Delete(blob + CheckpointEnding);
+        File.Delete(blob + ReusedEnding);
     }
 
     /// <summary>Gives a backup's copy of a blob the same teams. The caller makes them durable.</summary>

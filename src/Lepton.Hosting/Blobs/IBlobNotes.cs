@@ -25,6 +25,11 @@ internal interface IBlobNotes
 
     ValueTask MarkCheckpoint(string sha256, CancellationToken cancel);
 
+    /// <summary>Notes that the blob was sent, or asked for by a sender, while it was here.</summary>
+    ValueTask MarkReused(string sha256, CancellationToken cancel);
+
+    ValueTask<bool> IsReused(string sha256, CancellationToken cancel);
+
     ValueTask<bool> HasUploader(string sha256, string node, CancellationToken cancel);
 
     /// <summary>Notes durably that a node has uploaded the blob.</summary>

@@ -50,12 +50,18 @@ internal sealed class UploadSweep(BucketBlobStore blobs, RegionBuckets buckets, 
         await blobs.Journal.Remove(upload);
     }
 
-    /// <summary>Outputs that count stay until they are published, or their job is forgotten.</summary>
+    /// <summary>Outputs that count stay until they are published, or their job is deleted.</summary>
     private async Task<bool> IsLeftover(AttemptId attempt, CancellationToken cancel)
     {
         var (id, job) = (attempt.Task, attempt.Task.Job);
         var reply = await gateway.Ask(Address.Of(id), new DescribeTask(id), cancel);
-        if (reply is not TaskDescription { Row: var task }) return reply is Refused { Code: RefusalCode.NotFound };
+        if (reply is not TaskDescription { Row: var task })
+        {
+            // An owner that was restored from a backup does not know the task either.
+            return reply is Refused { Code: RefusalCode.NotFound }
+                && (await DeletedJobs.Among([job], gateway, cancel)).GetValueOrDefault(job)?.Part == DeletedPart.Job;
+        }
+
         if (task.Attempt != attempt.Number || task.Publication is { Failure: null }) return true;
         if (task.Phase != TaskPhase.Succeeded) return task.Current?.End is not null;
         var described = await gateway.Ask(Address.Of(job), new DescribeJob(job), cancel);

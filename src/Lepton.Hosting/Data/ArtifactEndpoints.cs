@@ -32,6 +32,11 @@ internal static class ArtifactEndpoints
         var machine = context.Features.Get<MachineName>();
         var certified = machine is { Role: not MachineRole.Node } region ? region.Region : null;
         var asking = certified ?? context.Request.Headers[DataRoutes.RegionHeader].FirstOrDefault();
+        if (HttpMethods.IsHead(context.Request.Method) && asking is null && artifacts is IHasRegionArtifacts ours)
+        {
+            await ours.Local.NoteReuse(sha256, cancel);
+        }
+
         var content = await artifacts.Open(sha256, cancel);
         if (content is null && from is not null)
         {

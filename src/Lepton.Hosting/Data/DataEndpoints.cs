@@ -1,7 +1,6 @@
 using Lepton.Contracts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -25,8 +24,7 @@ public static class DataEndpoints
         group.MapPost(UploadRoutes.Unnamed, ArtifactEndpoints.PutUnnamed);
         if (routes.ServiceProvider.GetService<DirectReads>() is not null) UploadEndpoints.Map(group);
         group.MapPost(DataRoutes.TeamArtifacts, ArtifactEndpoints.OfTeam);
-        group.MapGet(Claims.Route, async ([FromServices] IRegionStore store, bool? filters, CancellationToken stop) =>
-            Results.Json(await NamedArtifacts.ClaimsOf(store, filters == true, stop), ClaimsJson.Default.Claims));
+        ClaimEndpoints.Map(group);
         group.MapGet(DataRoutes.Log, LogEndpoints.Read);
         group.MapPost(DataRoutes.Log, LogEndpoints.Append);
         group.MapGet(DataRoutes.LogExtent, LogEndpoints.Extent);

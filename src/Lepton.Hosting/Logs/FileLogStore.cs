@@ -102,6 +102,14 @@ public sealed class FileLogStore : ILogStore
         }
     }
 
+    /// <summary>The folders of a job's attempts, each with the id of its task.</summary>
+    internal IEnumerable<(string Task, string Path)> Of(JobId job) =>
+        IsFileName($"{job}") && new DirectoryInfo(Path.Combine(_folder, $"{job}")) is { Exists: true } folder
+            ? from task in folder.EnumerateDirectories()
+              from attempt in task.EnumerateDirectories()
+              select ($"{job}/{task.Name}", attempt.FullName)
+            : [];
+
     /// <summary>Removes the log of an attempt, and the folders of its task and job when they are empty then.</summary>
     internal static void Remove(string attemptFolder)
     {

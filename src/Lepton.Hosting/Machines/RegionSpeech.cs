@@ -16,6 +16,7 @@ internal static class RegionSpeech
         [typeof(HoldKey)] = Anybody,
         [typeof(CancelJob)] = Anybody,
         [typeof(KeepJob)] = Anybody,
+        [typeof(DeleteJob)] = Anybody,
         [typeof(AskDeletions)] = Anybody,
         [typeof(UpdateJob)] = Anybody,
         [typeof(AskAdmission)] = Anybody,

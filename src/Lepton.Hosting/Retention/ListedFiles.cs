@@ -1,4 +1,7 @@
+using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Lepton.Hosting;
 
@@ -6,10 +9,35 @@ namespace Lepton.Hosting;
 /// Which artifacts an index lists, as the agent writes it: of a checkpoint <c>{ "files": [{ "sha256": "..." }] }</c>,
 /// with <c>outputs</c> in the same form; of many outputs the array alone.
 /// </summary>
-internal static class ListedFiles
+internal static partial class ListedFiles
 {
     /// <summary>An agent writes no larger index.</summary>
     public const int IndexBytesAtMost = Contracts.OutputList.BytesAtMost;
+
+    private const int PieceBytes = 16 << 10, OverlapBytes = 256;
+
+    /// <summary>Hashes of the files of an index of any size; none if it is not here.</summary>
+    /// <remarks>It finds every hash in the text, so no new field or damage of an index lets a file go.</remarks>
+    public static async IAsyncEnumerable<string> In(
+        string index,
+        Func<string, CancellationToken, ValueTask<Stream?>> open,
+        [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await using var content = Sha256Hex.IsValid(index) ? await open(index, cancel) : null;
+        if (content is null) yield break;
+        var (piece, kept) = (new byte[PieceBytes], 0);
+        while (await content.ReadAsync(piece.AsMemory(kept), cancel) is > 0 and var read)
+        {
+            var length = kept + read;
+            foreach (Match match in Hash().Matches(Encoding.Latin1.GetString(piece, 0, length)))
+            {
+                if (match.Index + match.Length > kept) yield return match.Groups[1].Value.ToLowerInvariant();
+            }
+
+            kept = Math.Min(length, OverlapBytes);
+            Array.Copy(piece, length - kept, piece, 0, kept);
+        }
+    }
 
     /// <summary>Hashes of the files; none when it is no index: a task could name anything as its checkpoint.</summary>
     public static IReadOnlyList<string> Read(byte[]? index)
@@ -38,4 +66,7 @@ internal static class ListedFiles
             return [];
         }
     }
+
+    [GeneratedRegex("\"sha256\"\\s*:\\s*\"([0-9a-fA-F]{64})\"")]
+    private static partial Regex Hash();
 }

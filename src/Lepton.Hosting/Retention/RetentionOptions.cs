@@ -3,26 +3,29 @@ namespace Lepton.Hosting;
 /// <summary>How long a region keeps what is over, and how much of it.</summary>
 public sealed class RetentionOptions
 {
-    /// <summary>Ended jobs with their tasks: after their end. A repeated submit is recognised for so long. Default 7 days; 1 min or more.</summary>
-    public TimeSpan Jobs { get; set; } = TimeSpan.FromDays(7);
+    /// <summary>An age from this one on means that nothing expires.</summary>
+    internal static readonly TimeSpan Forever = TimeSpan.FromDays(36_500);
 
-    /// <summary>Records of work done for other regions: after the owner has acknowledged. Default 7 days; 1 min or more.</summary>
-    public TimeSpan Guests { get; set; } = TimeSpan.FromDays(7);
+    /// <summary>Ended jobs with their tasks: after their end. Default: no limit; 1 min or more.</summary>
+    public TimeSpan Jobs { get; set; } = Forever;
 
-    /// <summary>Logs: after their last byte, never those of running tasks. Default 7 days; 1 min or more.</summary>
-    public TimeSpan Logs { get; set; } = TimeSpan.FromDays(7);
+    /// <summary>Records of work done for other regions: after its end. Default: no limit; 1 min or more.</summary>
+    public TimeSpan Guests { get; set; } = Forever;
 
-    /// <summary>Size of all logs in bytes; beyond, the oldest go first. Default 20 GiB; 1 MiB or more.</summary>
-    public long MaxLogBytes { get; set; } = 20L << 30;
+    /// <summary>Logs: after their last byte, never those of active jobs. Default: no limit; 1 min or more.</summary>
+    public TimeSpan Logs { get; set; } = Forever;
 
-    /// <summary>Artifacts: after their last use, and not while a kept row names them. Default 7 days; 1 min or more.</summary>
+    /// <summary>Size of all logs in bytes; beyond, the oldest go first. Default: no limit; 1 MiB or more.</summary>
+    public long MaxLogBytes { get; set; } = long.MaxValue;
+
+    /// <summary>Copies, and artifacts that no job names: after their last use. Default 7 days; 1 min or more.</summary>
     public TimeSpan Artifacts { get; set; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// Size of all artifacts in bytes; beyond, those that no row names go first, then the oldest that only ended jobs name; what live jobs
-    /// name stays and is said in the log. Default 200 GiB; 1 MiB or more.
+    /// Size of all artifacts in bytes; beyond, what can be made again goes first, then the working files of ended jobs,
+    /// then their other files. What live or kept jobs name stays. Default: no limit; 1 MiB or more.
     /// </summary>
-    public long MaxArtifactBytes { get; set; } = 200L << 30;
+    public long MaxArtifactBytes { get; set; } = long.MaxValue;
 
     /// <summary>An artifact used within this time is never removed: its row may be on its way. Default 1 h; 0 to 1 day.</summary>
     public TimeSpan FreshArtifacts { get; set; } = TimeSpan.FromHours(1);
@@ -41,6 +44,18 @@ public sealed class RetentionOptions
 
     /// <summary>Rows removed in one write. Default 500; 1 to 10,000.</summary>
     public int RowsPerBatch { get; set; } = 500;
+
+    /// <summary>For each so many rows or files that a sweep has read, the next full one is one pause later.</summary>
+    internal int ReadPerPause { get; set; } = 10_000;
+
+    internal bool KeepsJobs => Jobs >= Forever;
+
+    /// <summary>How long events, replicas, copy jobs and the secrets of ended jobs stay.</summary>
+    internal TimeSpan Bookkeeping => KeepsJobs ? TimeSpan.FromDays(7) : Jobs;
+
+    /// <summary>What is older than this time has reached the age.</summary>
+    internal static DateTimeOffset Before(DateTimeOffset now, TimeSpan age) =>
+        age >= Forever ? DeletedFileRelease.LastUse.AddDays(1) : now - age;
 
     /// <summary>Every error in these options; empty = fine.</summary>
     public IReadOnlyList<string> Errors()

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Orleans;
 
@@ -65,4 +66,16 @@ internal sealed record Deletion(
     /// <summary>Whether it takes that part of its job in that region.</summary>
     public bool Takes(DeletedPart part, RegionId? region) => (Region is null || Region == region)
         && (Part == part || Part == DeletedPart.Job || (Part, part) is (DeletedPart.Files, DeletedPart.WorkingFiles));
+}
+
+/// <summary>What the removal of a deleted job must know of it.</summary>
+/// <param name="Files">The files that its spec has named.</param>
+[GenerateSerializer, Immutable, Alias("JobRemains")]
+internal sealed record JobRemains([property: Id(0)] ImmutableArray<ArtifactRef> Files)
+{
+    /// <summary>When the first part of it was deleted.</summary>
+    [Id(1)] public DateTimeOffset Since { get; init; }
+
+    /// <summary>Its name, if a retry may have taken over some of its tasks.</summary>
+    [Id(2)] public string? Name { get; init; }
 }

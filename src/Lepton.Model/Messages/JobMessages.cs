@@ -151,4 +151,10 @@ public sealed record JobDescription(
 
     /// <summary>See <see cref="JobRow.LateBy"/>. Before the job's end, it counts the tasks that have ended.</summary>
     [Id(2080)] internal TimeSpan? LateBy { get; init; }
+
+    /// <summary>See <see cref="JobRow.Deletions"/>.</summary>
+    [Id(2260)] internal ImmutableArray<Deletion> Deletions { get; init; }
+
+    /// <summary>False if a silo of 0.6.0 or older has answered, which cannot read <see cref="DeleteJob"/>.</summary>
+    [Id(2261)] internal bool TakesDeletions { get; init; }
 }

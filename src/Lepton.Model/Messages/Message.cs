@@ -104,6 +104,9 @@ public sealed record Refused(
 {
     /// <summary>Set if a region cannot answer because its cycles keep failing.</summary>
     [Id(1300)] internal CycleFailure? Failure { get; init; }
+
+    /// <summary>Set if a job is not found because it was deleted. Only its team may be told.</summary>
+    [Id(2260)] internal JobDeleted? Deleted { get; init; }
 }
 
 /// <summary>The receiver holds too much unhandled; try again after the given time.</summary>

@@ -505,6 +505,9 @@ public sealed record RegionView(
     /// <summary>Before this time only the ledger knows of work; null: the rows reach back further.</summary>
     [Id(132)] internal DateTimeOffset? LedgerOnlyBefore { get; init; }
 
+    /// <summary>Only replicas and copy jobs are missing before <see cref="LedgerOnlyBefore"/>.</summary>
+    [Id(2260)] internal bool KeepsJobs { get; init; }
+
     /// <summary>Unset: the region is of a version that does not report them.</summary>
     [Id(133)] internal ImmutableArray<WebhookName> Webhooks { get; init; }
 

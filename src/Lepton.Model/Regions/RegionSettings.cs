@@ -174,6 +174,9 @@ public sealed record RegionSettings
     /// <summary>How long an ended job is kept; null: no retention runs.</summary>
     [Id(101)] internal TimeSpan? JobRetention { get; init; }
 
+    /// <summary>Only replicas and copy jobs expire after <see cref="JobRetention"/>.</summary>
+    [Id(2260)] internal bool KeepsJobs { get; init; }
+
     /// <summary>The regions that may keep a copy of this one's jobs, best first.</summary>
     [Id(110)] internal ImmutableArray<RegionId> Buddies { get; init; }
 

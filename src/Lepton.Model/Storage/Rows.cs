@@ -132,12 +132,26 @@ public sealed record HeldKeyRow : Row
     /// <summary>Set if the key's own job was deleted. This row is all that stays of that job.</summary>
     [Id(2260)] internal Deletion? Deletion { get; init; }
 
+    /// <summary>The team of the deleted job.</summary>
+    [Id(2261)] internal TenantId? Team { get; init; }
+
+    /// <summary>Set until the rows, logs and files of the deleted job are given up.</summary>
+    [Id(2262)] internal JobRemains? Remains { get; init; }
+
+    /// <summary>A person's deletion is remembered for good, and its key is not used again.</summary>
+    internal bool IsExpired => Remains is null && Deletion is { Reason: not DeletionReason.Person };
+
+    /// <summary>The phases of a deleted job: at first, then after a rule, or after a person.</summary>
+    internal const string DeletingPhase = "Deleting", ExpiredPhase = "Expired", DeletedPhase = "Deleted";
+
     /// <summary>What lists of rows know it by, beside the phases of jobs.</summary>
     public const string Phase = "Held";
 
     public override string Key => JobRow.KeyOf(Job);
 
-    public override RowIndex Index => new(Phase, false, "", "", HeldAt);
+    public override RowIndex Index => new(
+        Deletion is null ? Phase : Remains is not null ? DeletingPhase : IsExpired ? ExpiredPhase : DeletedPhase,
+        false, "", "", HeldAt);
 }
 
 /// <summary>A group of a job that can never start, and the failure that decided it.</summary>
@@ -196,6 +210,9 @@ public sealed record GuestRow : Row
 
     /// <summary>Null if its job has not changed since it got its node.</summary>
     [Id(1530)] internal AttemptUpdate? Update { get; init; }
+
+    /// <summary>What was deleted of its job.</summary>
+    [Id(2260)] internal ImmutableArray<Deletion> Deletions { get; init; }
 
     public override string Key => KeyOf(Attempt.Task);
 

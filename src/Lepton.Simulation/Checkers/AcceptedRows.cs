@@ -60,7 +60,7 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
         {
             if (value.Row is JobRow { Spec.Residency: { } residency } job) _residencies[job.Job] = residency;
             var of = (value.Row as JobRow)?.Job ?? (value.Row as RangeRow)?.Job ?? (value.Row as ScheduleRow)?.Id
-                ?? (value.Row as MapsRow)?.Job ?? ((TaskRow)value.Row).Task.Job;
+                ?? (value.Row as MapsRow)?.Job ?? (value.Row as HeldKeyRow)?.Job ?? ((TaskRow)value.Row).Task.Job;
             if (_residencies.GetValueOrDefault(of)?.Allows(carried.Region) == false)
             {
                 world.Violate(

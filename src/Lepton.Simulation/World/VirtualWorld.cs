@@ -10,6 +10,7 @@ namespace Lepton.Simulation.World;
 /// <summary>One run: regions, machines, client, faults and checkers around one event queue. Everything in it follows from the seed.</summary>
 internal sealed class VirtualWorld : IWorldView
 {
+    private readonly Dictionary<string, StoredRecord> _deleted = [];
     private readonly Dictionary<RegionId, Silo> _silos = [];
     private readonly Dictionary<string, Host> _hosts = new(StringComparer.Ordinal);
     private readonly ImmutableArray<IChecker> _checkers;
@@ -186,6 +187,12 @@ internal sealed class VirtualWorld : IWorldView
     {
         if (happened is MessageAnswered { Message: CarryOut, Reply: Ack }) Count(FaultKind.PlanCarriedOut);
 
+        if (happened is RowWritten { Before: { Value.Row: JobRow job } last, After.Value.Row: HeldKeyRow })
+        {
+            _deleted[last.Key] = last;
+            if (job.Index.Live || job.IsKept) Violate(Rules.NothingLost, $"{job.Job} is live or kept.", last.Key);
+        }
+
         // Checkers learn specs from submits. Another spec under the key of a stored job is refused.
         if (happened is MessageArrived { Message: SubmitJob sent }
             && Client.RowOf(sent.Job) is { } stored && stored.BodyHash != sent.BodyHash)
@@ -264,8 +271,12 @@ internal sealed class VirtualWorld : IWorldView
     TimeSpan IWorldView.Now => TimeSpan.FromTicks(Queue.Now);
 
     /// <summary>The rows of buddy jobs are those that were accepted, whoever holds them.</summary>
-    public StoredRecord? Read(RegionId region, string key) =>
-        BuddyJobs.HomeOfRow(key) is null ? _silos[region].Disk.Read(key) : _accepted.Read(key);
+    /// <remarks>Checkers judge a deleted job as it has ended. No simulated host removes its tasks.</remarks>
+    public StoredRecord? Read(RegionId region, string key)
+    {
+        var record = BuddyJobs.HomeOfRow(key) is null ? _silos[region].Disk.Read(key) : _accepted.Read(key);
+        return record?.Value.Row is HeldKeyRow { Deletion: not null } ? _deleted.GetValueOrDefault(key) : record;
+    }
 
     public IEnumerable<StoredRecord> Rows(RegionId region, string prefix) =>
         BuddyJobs.HomeOfRow(prefix) is null ? _silos[region].Disk.Scan(prefix) : _accepted.Rows(prefix);

@@ -291,6 +291,9 @@ public sealed partial class FakeLepton : ILepton
         return Task.FromResult(answer);
     }
 
+    public Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default) =>
+        UnlessFailing(new DeletionReport { Items = [], Bytes = 0, DryRun = options.DryRun });
+
     public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         GetJobAsync(id, cancel);
 

@@ -91,8 +91,15 @@ public sealed class GoingOnTests(SharedFleet shared)
         await desk.Says("wait", next);
         var status = await desk.Lepton("status", job);
         Assert.Contains("memory: 512MiB}", status.Output);
-        Assert.Contains($"to protect it: lepton keep {job}", status.Error);
+        Assert.DoesNotContain("expires", status.Error);
         Assert.Contains("kept", await desk.Says("keep", job));
-        Assert.Contains("expires", await desk.Says("keep", job, "--undo"));
+        Assert.Contains("not kept", await desk.Says("keep", job, "--undo"));
+
+        Assert.Contains("would delete 1 job", await desk.Says("delete", job, "--dry-run"));
+        Assert.Contains("deleted the working files of 1 job", await desk.Says("delete", job, "--working-files"));
+        Assert.Contains("working files deleted by ", await desk.Says("status", job));
+        Assert.Contains("--yes", (await desk.Lepton("delete", "--older-than", "1d")).Error);
+        Assert.Contains("deleted 1 job", await desk.Says("delete", job));
+        Assert.Contains($"{job} was deleted by ", (await desk.Lepton("download", job)).Error);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class MemoryBlobStore : IBlobStore, IBlobNotes
     private readonly ConcurrentDictionary<string, Blob> _blobs = new();
     private readonly ConcurrentDictionary<string, ImmutableArray<RegionId>> _regions = new();
     private readonly ConcurrentDictionary<string, ImmutableHashSet<TenantId>> _teams = new();
-    private readonly ConcurrentDictionary<string, bool> _checkpoints = new();
+    private readonly ConcurrentDictionary<string, bool> _checkpoints = new(), _reused = new();
     private readonly ConcurrentDictionary<(string Sha256, string Node), bool> _uploaders = new();
     private readonly Lock _gate = new();
     private DateTimeOffset? _since;
@@ -41,6 +41,7 @@ internal sealed class MemoryBlobStore : IBlobStore, IBlobNotes
         _regions.TryRemove(sha256, out _);
         _teams.TryRemove(sha256, out _);
         _checkpoints.TryRemove(sha256, out _);
+        _reused.TryRemove(sha256, out _);
         return true;
     });
 
@@ -58,6 +59,11 @@ internal sealed class MemoryBlobStore : IBlobStore, IBlobNotes
         await Later(() => _teams[sha256] = _teams.GetValueOrDefault(sha256, []).Union(teams));
 
     public IAsyncEnumerable<string> Checkpoints(CancellationToken cancel) => _checkpoints.Keys.ToAsyncEnumerable();
+
+    public async ValueTask MarkReused(string sha256, CancellationToken cancel) =>
+        await Later(() => _reused[sha256] = true);
+
+    public ValueTask<bool> IsReused(string sha256, CancellationToken cancel) => new(_reused.ContainsKey(sha256));
 
     public async ValueTask MarkCheckpoint(string sha256, CancellationToken cancel) =>
         await Later(() => _checkpoints[sha256] = true);

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -19,6 +18,7 @@ public sealed class ArtifactSweepTests : IDisposable
     private readonly MemoryRegionStore _store = new();
     private readonly RetentionOptions _options = new();
     private readonly Said _said = new();
+    private readonly ClaimingPeer _peer = new();
     private readonly FileArtifactStore _artifacts;
 
     public ArtifactSweepTests() =>
@@ -30,6 +30,7 @@ public sealed class ArtifactSweepTests : IDisposable
     {
         _artifacts.Dispose();
         _folder.Dispose();
+        _peer.Dispose();
     }
 
     [Theory]
@@ -59,32 +60,166 @@ public sealed class ArtifactSweepTests : IDisposable
     [Theory]
     [InlineData(HttpStatusCode.OK, 1)]
     [InlineData(HttpStatusCode.ServiceUnavailable, 0)]
-    [InlineData(HttpStatusCode.NotFound, 5)]
+    [InlineData(HttpStatusCode.NotFound, 0)]
     public async Task What_a_job_of_another_region_names_stays(HttpStatusCode answer, int removed)
     {
         string input = await Put("input"), output = await Put("output"), frame = await Put("frame");
         var index = await Put($$"""{"files": [], "outputs": [{"sha256": "{{frame}}"}]}""");
         await Put("nobody's");
         var end = End(checkpoint: $"eu-west/{index}") with { Artifacts = [new("model", new("eu-west"), output, 6)] };
-        var owner = new MemoryRegionStore();
         StoredMachine[] rows =
             [Job(JobPhase.Active, new InputRef($"artifact:{input}", null, 5)), Task(0, TaskPhase.Succeeded, end)];
-        await owner.Write([.. rows.Select(Some.New)], Cancel);
-        using var handler = new Answering(answer, await NamedArtifacts.ClaimsOf(owner, true, Cancel));
-        var peer = new RegionEndpoint(new("ap-south"), "", new Uri("http://127.0.0.1:1/"));
-        using var peers = new PeerClaims(new RegionDirectory(Some.Region, [peer]), new HttpClient(handler));
+        await _peer.Store.Write([.. rows.Select(Some.New)], Cancel);
+        _peer.Status = answer;
 
-        _time.SetUtcNow(Some.Noon);
-        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local, peers: peers);
+        Assert.Equal(removed, await Sweep());
+    }
 
-        Assert.Equal(removed, (await service.Sweep(Cancel)).Artifacts);
+    [Fact]
+    public async Task An_answer_that_breaks_off_is_silence_even_beyond_the_size()
+    {
+        (_options.MaxArtifactBytes, _peer.BreaksOff) = (1 << 20, true);
+        await Put(new string('w', 2 << 20));
+
+        Assert.Equal(0, await Sweep());
     }
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public async Task The_results_of_a_map_stay_and_only_an_older_peer_gets_their_hashes(bool isOwn, bool usesFilters)
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task A_copy_expires_only_while_its_own_region_has_the_file(bool hasIt, int removed)
+    {
+        var model = await Put("model");
+        var end = End() with { Artifacts = [new("model", ClaimingPeer.Region, model, 5)] };
+        await Write(Ended("j1", LongAgo), Task(0, TaskPhase.Succeeded, end));
+        if (hasIt) _peer.Files.Add(model);
+
+        Assert.Equal(removed, await Sweep());
+    }
+
+    [Fact]
+    public async Task An_index_of_any_size_keeps_its_files()
+    {
+        var files = await Enumerable.Range(0, 300).ToAsyncEnumerable()
+            .Select(async (int i, CancellationToken _) => await Put($"{i}")).ToListAsync(Cancel);
+        var index = await Put(new string(' ', 65 << 20) + Index(files));
+        await Write(Task(0, TaskPhase.Pending, End(checkpoint: index)));
+
+        Assert.Equal(0, await Sweep());
+    }
+
+    [Theory]
+    [InlineData(false, false, 0)]
+    [InlineData(true, true, 0)]
+    [InlineData(true, false, 1)]
+    public async Task What_an_attempt_may_be_uploading_stays(bool isCheckpoint, bool hasExited, int removed)
+    {
+        var file = await Put("first of many");
+        if (isCheckpoint) _artifacts.NoteCheckpoint(file);
+        await Write(Running(hasExited));
+
+        Assert.Equal(removed, await Sweep());
+    }
+
+    [Fact]
+    public async Task A_full_disk_gets_back_at_once_what_can_be_made_again()
+    {
+        _time.SetUtcNow(Some.Noon.AddHours(-2));
+        var model = await Put("model");
+        await Put("nobody's");
+        await Write(Ended("j1", LongAgo), Task(0, TaskPhase.Succeeded, End(output: model)));
+        Assert.Equal(0, await Sweep());
+
+        using var service = Service();
+        Assert.Equal("nobody's".Length, await service.DropRemakeable(Cancel));
+        Assert.Equal([model], Left());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_deletion_frees_at_once_what_no_other_job_names_or_is_about_to(bool isWhole)
+    {
+        _time.SetUtcNow(Some.Noon.AddMinutes(-1));
+        await Write(Running(hasExited: false));
+        string model = await Put("model"), scratch = await Put("scratch"), shared = await Put("shared");
+        var resent = await Put("config");
+        await Put("config");
+        await Write(
+            Ended("j1", LongAgo), Task(0, TaskPhase.Succeeded, WithWorking(End(model), scratch, shared, resent)),
+            Ended("j10", LongAgo), Task(0, TaskPhase.Succeeded, End(output: shared), job: "j10"));
+        _time.SetUtcNow(Some.Noon);
+        using var service = Service();
+
+        var part = isWhole ? DeletedPart.Job : DeletedPart.WorkingFiles;
+        var order = new DeleteJob(new(part, DeletionReason.Person, "ada", Some.Noon));
+        await new RecordingJobs(_store).Ask(Address.Of(Some.Job()), order, Cancel);
+        service.Recorded(Some.Job());
+
+        string[] others = isWhole ? [shared] : [shared, model];
+        Assert.False(await service.CarryOut(Cancel));
+        Assert.Equal([.. others.Append(resent).Order()], Left());
+        _time.Advance(_options.FreshArtifacts);
+        Assert.True(await service.CarryOut(Cancel));
+        Assert.Equal([.. others.Order()], Left());
+    }
+
+    [Fact]
+    public async Task A_size_limit_takes_working_files_before_older_outputs_and_records_it()
+    {
+        string model = await Put(Noise(1)), newer = await Put(Noise(2)), scratch = await Put(Noise(3));
+        await Write(
+            Ended("a", LongAgo), Task(0, TaskPhase.Succeeded, End(output: model), job: "a"),
+            Ended("b", LongAgo.AddDays(1)), Task(0, TaskPhase.Succeeded, WithWorking(End(newer), scratch), job: "b"));
+
+        _options.MaxArtifactBytes = 1_300_000;
+        Assert.Equal((0, 1), (await Sweep(), await Sweep()));
+        Assert.Equal([.. new[] { model, newer }.Order()], Left());
+        _options.MaxArtifactBytes = 1 << 20;
+        Assert.Equal((0, 1), (await Sweep(), await Sweep()));
+        Assert.Equal([newer], Left());
+
+        var jobs = await _store.Scan(new("job/", false), Cancel).ToList();
+        Assert.Equal(
+            [(DeletedPart.Files, SizeRule.Setting), (DeletedPart.WorkingFiles, SizeRule.Setting)],
+            jobs.SelectMany(job => ((JobRow)job.Value.Row).Deletions).Select(one => (one.Part, one.By)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_output_goes_in_place_of_working_files_that_are_too_new(bool hasEnded)
+    {
+        _options.MaxArtifactBytes = 1 << 20;
+        var model = await Put(Noise(1));
+        if (hasEnded) _time.SetUtcNow(Some.Noon);
+        await Write(
+            Ended("a", LongAgo), Task(0, TaskPhase.Succeeded, End(output: model), job: "a"),
+            hasEnded ? Ended("j1", Some.Noon) : Job(JobPhase.Active),
+            Task(0, TaskPhase.Succeeded, WithWorking(End(), await Put(Noise(2)))));
+
+        Assert.Equal((0, 0), (await Sweep(), await Sweep()));
+    }
+
+    [Fact]
+    public async Task The_more_rows_a_region_has_the_more_rarely_it_is_asked()
+    {
+        _options.ReadPerPause = 10;
+        var model = await Put("model");
+        var rows = Enumerable.Range(0, 30).Select(i => Some.New(Task(i, TaskPhase.Succeeded, End(output: model))));
+        await _peer.Store.Write([.. rows], Cancel);
+        _time.SetUtcNow(Some.Noon);
+        using var service = Service();
+
+        for (var i = 0; i < 7; i++, _time.Advance(_options.SweepEvery)) await service.Sweep(Cancel);
+
+        Assert.Equal(3, _peer.Questions);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_results_of_a_map_stay(bool isOwn)
     {
         string[] files = [await Put("merged"), await Put("large")];
         await Put("nobody's");
@@ -94,19 +229,12 @@ public sealed class ArtifactSweepTests : IDisposable
             Job(JobPhase.Active), new(new SegmentRow(Some.Job(), 0, 0, 0, [ranges[0]], LongAgo), []),
             new(new RangeRow(Some.Job(), 0, SegmentRow.Size, ranges[1], LongAgo), []),
         ];
-        var other = new MemoryRegionStore();
-        await (isOwn ? _store : other).Write([.. rows.Select(Some.New)], Cancel);
-        var claims = await NamedArtifacts.ClaimsOf(other, usesFilters, Cancel);
-        using var handler = new Answering(HttpStatusCode.OK, claims);
-        var peer = new RegionEndpoint(new("ap-south"), "", new Uri("http://127.0.0.1:1/"));
-        using var peers = new PeerClaims(new RegionDirectory(Some.Region, [peer]), new HttpClient(handler));
+        await (isOwn ? _store : _peer.Store).Write([.. rows.Select(Some.New)], Cancel);
 
-        _time.SetUtcNow(Some.Noon);
-        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local, peers: peers);
-        await service.Sweep(Cancel);
+        await Sweep();
 
         Assert.Equal([.. files.Order()], Left());
-        Assert.Equal(usesFilters ? 0 : 2, claims.Live.Length);
+        Assert.Equal(2, (await Claims.Of(new(isOwn ? _store : _peer.Store, Cancel), Cancel)).Live.Length);
     }
 
     [Fact]
@@ -209,15 +337,17 @@ public sealed class ArtifactSweepTests : IDisposable
             Job(JobPhase.Active, Artifact(input)),
             Task(0, TaskPhase.Succeeded, End(output: upstream)),
             Task(1, TaskPhase.Pending, End(checkpoint: $"us-east/{index}")),
-            Task(0, TaskPhase.Succeeded, End(output: ended), job: "over"),
-            Guest(GuestPhase.Settled, null, End(output: made)));
+            Task(0, TaskPhase.Succeeded, End(output: ended), job: "over"), Ended("over", LongAgo),
+            Guest(GuestPhase.Ended, null, End(output: made)));
 
-        Assert.Equal(2, await Sweep());
+        Assert.Equal(1, await Sweep());
+        _said.Lines.Clear();
+        Assert.Equal(1, await Sweep());
 
         Assert.Equal([.. new[] { upstream, input, weights, index, made }.Order()], Left());
         Assert.Equal(
             "Warning: Artifacts are over the limit of 1048576 bytes, but live jobs name all that is left: "
-            + $"{_artifacts.TotalBytes} bytes. Raise MaxArtifactBytes.",
+            + $"{_artifacts.TotalBytes} bytes. Raise retention.artifactBytes.",
             Assert.Single(_said.Lines));
     }
 
@@ -318,16 +448,30 @@ public sealed class ArtifactSweepTests : IDisposable
     private async Task<int> Sweep()
     {
         _time.SetUtcNow(Some.Noon);
-        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local);
+        using var service = Service();
         return (await service.Sweep(Cancel)).Artifacts;
     }
 
-    private sealed class Answering(HttpStatusCode status, Claims claims) : HttpMessageHandler
+    private RetentionService Service() => new(
+        _options, _store, _time, _said, null, _artifacts.Local, peers: _peer.Claims,
+        gateway: new RecordingJobs(_store));
+
+    private static AttemptEnd WithWorking(AttemptEnd end, params string[] files) =>
+        end with { WorkingFiles = [.. files.Select(file => new ArtifactRef(file, Some.Region, file, 1))] };
+
+    private static StoredMachine Ended(string key, DateTimeOffset at) =>
+        new((JobRow)Job(JobPhase.Succeeded).Row with { Job = Some.Job(key), EndedAt = at }, []);
+
+    /// <summary>A node with an attempt that began before all files were uploaded.</summary>
+    private static StoredMachine Running(bool hasExited)
     {
-        protected override Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken) =>
-            System.Threading.Tasks.Task.FromResult(
-                new HttpResponseMessage(status) { Content = JsonContent.Create(claims, ClaimsJson.Default.Claims) });
+        var attempt = new AttemptId(new(Some.Job("runs"), 0), 1);
+        var grant = new Grant(attempt, default, default, LongAgo.AddDays(-1), null, false, default)
+        {
+            ReleasedAt = hasExited ? LongAgo : null,
+        };
+        var node = new NodeRow { Node = new(Some.Region, "n1"), Epoch = default, Phase = default, Grants = [grant] };
+        return new(node, []);
     }
 
     /// <summary>What was logged.</summary>
@@ -341,6 +485,6 @@ public sealed class ArtifactSweepTests : IDisposable
         public bool IsEnabled(LogLevel logLevel) => true;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Add($"{logLevel}: {formatter(state, exception)}");
+            Lines.AddRange(logLevel < LogLevel.Warning ? [] : [$"{logLevel}: {formatter(state, exception)}"]);
     }
 }

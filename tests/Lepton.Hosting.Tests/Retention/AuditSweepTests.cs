@@ -24,7 +24,7 @@ public sealed class AuditSweepTests : IAsyncDisposable
     public async Task Removes_what_is_old()
     {
         await Write(100, TimeSpan.FromDays(1));
-        await new RowSweep(_store, new RetentionOptions { Audit = TimeSpan.FromDays(30) }).Run(s_now, default);
+        await new RowSweep(_store, new RetentionOptions { Audit = TimeSpan.FromDays(30) }, new(new())).Run(s_now, default);
         Assert.Equal(30, await Left());
     }
 
@@ -36,7 +36,7 @@ public sealed class AuditSweepTests : IAsyncDisposable
     public async Task Removes_what_is_too_much(int most)
     {
         await Write(25_000, TimeSpan.FromSeconds(1));
-        await new RowSweep(_store, new RetentionOptions { MaxAuditEntries = most }).Run(s_now, default);
+        await new RowSweep(_store, new RetentionOptions { MaxAuditEntries = most }, new(new())).Run(s_now, default);
         Assert.Equal(most, await Left());
         Assert.NotNull(await _store.Read(AuditRow.Prefix + "00000001", default));
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -21,7 +22,9 @@ public sealed class JobSecretSweepTests : IRegionGateway
     [Fact]
     public async Task Removes_only_an_old_job_secret_that_no_region_names()
     {
-        await Sweep(new([await NamedArtifacts.ClaimsOf(await StoreThatNames("job:there:ada"), true, Cancel)], []));
+        using var peer = new ClaimingPeer();
+        await Name(peer.Store, "job:there:ada", null);
+        await Sweep(peer, Some.Noon.AddDays(-6));
 
         var removal = Assert.Single(_removed);
         Assert.Equal(("job:unnamed:ada", null, false), (removal.Name, removal.Value, removal.IsForgotten(Some.Noon)));
@@ -29,10 +32,21 @@ public sealed class JobSecretSweepTests : IRegionGateway
     }
 
     [Fact]
-    public async Task Removes_nothing_while_a_region_is_silent_or_too_old_to_say()
+    public async Task Removes_the_secret_of_a_job_that_stays_a_week_after_its_end()
     {
-        await Sweep(new([Claims.None with { Secrets = [] }], [new RegionId("eu-west")]));
-        await Sweep(new([Claims.None], []));
+        using var peer = new ClaimingPeer();
+        await Sweep(peer, Some.Noon.AddDays(-8));
+
+        Assert.Contains(_removed, secret => secret.Name == "job:here:ada");
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.ServiceUnavailable)]
+    [InlineData(HttpStatusCode.MethodNotAllowed)]
+    public async Task Removes_nothing_while_a_region_is_silent_or_too_old_to_say(HttpStatusCode answer)
+    {
+        using var peer = new ClaimingPeer { Status = answer };
+        await Sweep(peer, s_longAgo);
 
         Assert.Empty(_removed);
     }
@@ -44,11 +58,14 @@ public sealed class JobSecretSweepTests : IRegionGateway
         return Task.FromResult<Reply>(Ack.Done);
     }
 
-    private async Task Sweep(FleetClaims others) =>
-        await new JobSecretSweep(await StoreThatNames("job:here:ada"), this, Some.Region, () => Task.FromResult(others))
-            .Run(Some.Noon, Cancel);
+    private async Task Sweep(ClaimingPeer peer, DateTimeOffset ownJobEnded)
+    {
+        var store = new MemoryRegionStore();
+        await Name(store, "job:here:ada", ownJobEnded);
+        await new JobSecretSweep(store, this, Some.Region, new(), peer.Claims).Run(Some.Noon, Cancel);
+    }
 
-    private static async Task<MemoryRegionStore> StoreThatNames(string secret)
+    private static async Task Name(MemoryRegionStore store, string secret, DateTimeOffset? endedAt)
     {
         var task = new TaskTemplate
         {
@@ -61,10 +78,9 @@ public sealed class JobSecretSweepTests : IRegionGateway
         var job = new JobRow
         {
             Job = Some.Job(), Spec = spec, BodyHash = "", SubmittedAt = s_longAgo, Phase = JobPhase.Failed,
+            EndedAt = endedAt,
         };
-        var store = new MemoryRegionStore();
         await store.Write([Some.New(new StoredMachine(job, []))], Cancel);
-        return store;
     }
 
     private static Secret Of(string name, DateTimeOffset at) => new()

@@ -14,6 +14,7 @@ public sealed class RetentionDutyTests
     public async Task A_silo_sweeps_only_while_that_is_its_duty()
     {
         var (store, time, duty, options) = (new MemoryRegionStore(), new FakeTimeProvider(Some.Noon), new Duty(), new RetentionOptions());
+        options.Jobs = TimeSpan.FromDays(7);
         await store.Write([Some.New(new StoredMachine(new HeldKeyRow { Job = Some.Job(), HeldFor = Some.Job("j2"), HeldAt = Some.Noon.AddDays(-30) }, []))], Cancel);
         using var service = new RetentionService(options, store, time, NullLogger<RetentionService>.Instance, duty: duty);
         await service.StartAsync(Cancel);

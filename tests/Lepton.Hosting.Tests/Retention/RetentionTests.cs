@@ -7,13 +7,14 @@ namespace Lepton.Hosting.Tests;
 
 public sealed class RetentionTests : IDisposable
 {
+    private static readonly TimeSpan s_week = TimeSpan.FromDays(7);
     private static readonly DateTimeOffset LongAgo = Some.Noon.AddDays(-8);
     private static readonly DateTimeOffset Lately = Some.Noon.AddDays(-6);
 
     private readonly TempFolder _folder = new();
     private readonly FakeTimeProvider _time = new(LongAgo);
     private readonly MemoryRegionStore _store = new();
-    private readonly RetentionOptions _options = new() { RowsPerBatch = 3 };
+    private readonly RetentionOptions _options = new() { RowsPerBatch = 3, Jobs = s_week, Guests = s_week, Logs = s_week };
     private readonly FileLogStore _logs;
     private readonly FileArtifactStore _artifacts;
 
@@ -32,6 +33,43 @@ public sealed class RetentionTests : IDisposable
     }
 
     [Fact]
+    public async Task By_default_only_what_Lepton_has_submitted_itself_expires()
+    {
+        (_options.Jobs, _options.Guests, _options.Logs) = (new RetentionOptions().Jobs, new RetentionOptions().Guests,
+            new RetentionOptions().Logs);
+        var (then, model) = (Some.Noon.AddYears(-20), "model"u8.ToArray());
+        await _artifacts.Put(new MemoryStream(model), null, Cancel);
+        await Log(0, 10, then);
+        var task = new TaskTemplate { Group = "main", Command = ["sh"], Demand = new(default(Capacity)) };
+        var copy = (JobRow)Job("copy", JobPhase.Succeeded, LongAgo).Row;
+        TaskGroup group = new("main", 0, 1, task with { CopyTarget = new(null, true) }, [], [], []);
+        await Write(
+            Job("j1", JobPhase.Succeeded, then), WithArtifact(0, model, then), Guest(1, GuestPhase.Settled, then),
+            new(copy with { Spec = copy.Spec with { Groups = [group] } }, []),
+            Some.Task(0, TaskPhase.Succeeded, LongAgo, job: "copy"));
+
+        Assert.Equal((2, 0, 0), await Sweep());
+
+        Assert.Equal(["guest/us-east.j1/00000001", "job/us-east.j1", "task/us-east.j1/00000000"], await Keys());
+    }
+
+    [Fact]
+    public async Task A_rule_for_logs_is_recorded_in_the_job_and_spares_a_kept_one()
+    {
+        (_options.Jobs, _options.MaxLogBytes) = (new RetentionOptions().Jobs, 1 << 20);
+        var job = (JobRow)Job("j1", JobPhase.Succeeded, Lately).Row;
+        await Write(new StoredMachine(job with { IsKept = true }, []));
+        await Log(0, 2 << 20, Lately);
+        Assert.Equal(0, (await Sweep()).Logs);
+
+        await _store.Write([new(job.Key, (await _store.Read(job.Key, Cancel))!.ETag, new(job, []))], Cancel);
+        Assert.Equal(1, (await Sweep()).Logs);
+
+        var deletion = Assert.Single(((JobRow)(await _store.Read(job.Key, Cancel))!.Value.Row).Deletions);
+        Assert.Equal((DeletedPart.Logs, "retention.logBytes"), (deletion.Part, deletion.By));
+    }
+
+    [Fact]
     public async Task An_old_job_goes_with_all_its_tasks_and_a_younger_one_stays()
     {
         await Write(Job("old", JobPhase.Succeeded, LongAgo), Job("young", JobPhase.Failed, Lately));
@@ -41,6 +79,8 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(11, (await Sweep()).Rows);
 
         Assert.Equal(["job/us-east.young", "task/us-east.young/00000000"], await Keys());
+        var gone = JobDeleted.In((await _store.Read("job/us-east.old", Cancel))?.Value.Row);
+        Assert.Equal(("retention.jobs", Some.Noon), (gone?.Deletion.By, gone?.Deletion.At));
     }
 
     [Theory]
@@ -62,7 +102,8 @@ public sealed class RetentionTests : IDisposable
             task with { Row = (TaskRow)task.Row with { Attempts = [new(1, Some.Region, null, LongAgo, end)] } });
         await Log(0, 10, LongAgo);
 
-        Assert.Equal((2 * gone, gone, gone), await Sweep());
+        Assert.Equal((2 * gone, 0, gone), await Sweep());
+        Assert.Equal(isKept, _logs.All().Any());
     }
 
     [Fact]
@@ -109,7 +150,7 @@ public sealed class RetentionTests : IDisposable
             Job("old", JobPhase.Cancelled, LongAgo), Some.Task(0, TaskPhase.Failed, LongAgo, job: "old", owes: true),
             Some.Task(1, TaskPhase.Failed, LongAgo, job: "old"));
 
-        Assert.Equal(1, (await Sweep()).Rows);
+        Assert.Equal(2, (await Sweep()).Rows);
 
         Assert.Equal(["job/us-east.old", "task/us-east.old/00000000"], await Keys());
     }
@@ -279,10 +320,13 @@ public sealed class RetentionTests : IDisposable
 
     private async Task Write(params StoredMachine[] machines) => Assert.NotNull(await _store.Write([.. machines.Select(Some.New)], Cancel));
 
-    private async Task<List<string>> Keys() => (await _store.Scan(new RowScan("", false), Cancel).ToList()).ConvertAll(r => r.Key);
+    /// <summary>The keys of all rows but those that only record an expiry.</summary>
+    private async Task<List<string>> Keys() => (await _store.Scan(new RowScan("", false), Cancel).ToList())
+        .FindAll(r => r.Value.Row is not HeldKeyRow { IsExpired: true }).ConvertAll(r => r.Key);
 
-    private RetentionService Service(IRegionStore store) =>
-        new(_options, store, _time, NullLogger<RetentionService>.Instance, _logs, _artifacts.Local);
+    private RetentionService Service(IRegionStore store) => new(
+        _options, store, _time, NullLogger<RetentionService>.Instance, _logs, _artifacts.Local,
+        directory: new(Some.Region, []), gateway: new RecordingJobs(store));
 
     private async Task<(int Rows, int Logs, int Artifacts)> Sweep()
     {

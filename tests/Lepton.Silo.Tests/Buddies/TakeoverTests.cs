@@ -90,7 +90,7 @@ public sealed class TakeoverTests
 
         var job = (await Submit(east, "d", "us-east/d")).Job;
         async Task<bool> Has(string region, string key) =>
-            await fleet.Get<IRegionStore>(region).Read(key, Cancel) is not null;
+            (await fleet.Get<IRegionStore>(region).Read(key, Cancel))?.Value.Row is JobRow;
         await SignedInFleet.Eventually("the copy", () => Has(West, $"mirror/us-east/job/{job}"));
         Assert.False(await Has(West, $"mirror/us-east/job/{byDefault.Job}"));
         await Answer(() => east.CancelJobAsync(job, new CancelOptions(), Cancel));

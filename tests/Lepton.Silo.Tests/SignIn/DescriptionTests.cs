@@ -118,6 +118,8 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         await api.Call("BeginUpload", Machine, body: JsonBody("""{"sizeBytes": 2000000, "name": "model"}"""));
         await api.Call("UploadRange", Machine, "?size=20000000", Bytes([]));
         await api.Call("FindTeamArtifacts", Machine, body: JsonBody($"[\"{s_hash}\"]"));
+        await api.Call("FindClaims", Machine, body: Bytes(new byte[8]));
+        await api.Call("TellDeleted", Machine, body: JsonBody("""{"files": [], "jobs": [], "at": "2027-01-01"}"""));
         await api.Call("AppendAttemptLog", Machine, "?offset=0", Bytes("hello\n"u8.ToArray()));
         await api.Call("AppendAttemptSeries", Machine, "?offset=0", Bytes("1000\t1\t0.5\tloss\n"u8.ToArray()));
         await api.Call("CompleteAttemptLog", Machine);
@@ -141,6 +143,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
 
     private async Task ChangeAll(DescribedApi api)
     {
+        await api.Call("DeleteJobs", Admin, "?olderThan=0s&dryRun=true");
         await api.Call("SetSecret", Admin, body: JsonBody("""{"name": "n01", "value": "hush"}"""));
         await api.Call("ListSecrets", Admin);
         await api.Call("RemoveSecret", Admin);

@@ -121,7 +121,8 @@ public sealed class ScheduleAccessTests(SignedInFleet fleet) : IClassFixture<Sig
         async Task<(bool HasRow, ArtifactStanding Files)> InAYear()
         {
             var named = await NamedArtifacts.Read(Get<IRegionStore>(), Get<RegionArtifacts>(), default);
-            await new RowSweep(Get<IRegionStore>(), new()).Run(schedule.ChangedAt.AddYears(1), default);
+            await new RowSweep(Get<IRegionStore>(), new(), new(new()))
+                .Expire(schedule.ChangedAt.AddYears(1), (_, _) => Task.CompletedTask, default);
             return (await RowOf(schedule) is not null, named.StandingOf(files[^64..]));
         }
     }

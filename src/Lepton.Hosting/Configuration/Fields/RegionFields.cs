@@ -47,7 +47,7 @@ internal static class RegionFields
         .Field(c => c.Times, Section(SiloFields.Times), "Leases and heartbeats. Keep them the same in all regions.")
         .Field(c => c.Limits, Section(SiloFields.Limits), "What the region accepts at most.")
         .Field(c => c.Retention, Section(SiloFields.Retention),
-            "How long what has ended is kept. Logs and files of an active job do not expire, in any region. "
+            "Rules that [delete ended jobs](../operate/storage.md). Without them, jobs stay with their files and logs. "
             + "While another region is unreachable, only checkpoints that have been replaced expire.")
         .Field(c => c.Log, OneOf(RegionConfigurationValidator.LogLevels), "The lowest level of the silo's own log.")
         .Field(c => c.Artifacts, Section(DataFields.Store),

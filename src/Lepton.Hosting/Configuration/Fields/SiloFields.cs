@@ -93,18 +93,23 @@ internal static class SiloFields
 
     public static SettingTable<RetentionOptions> Retention { get; } = new SettingTable<RetentionOptions>(() => new())
         .Field(r => r.Jobs, s_kept,
-            "How long a job is kept after its end. A repeated submit is recognised as long as its job is kept.")
-        .Field(r => r.Guests, s_kept, "How long the record of work for another region is kept.")
-        .Field(r => r.Logs, s_kept, "How long a log is kept after its end.")
-        .Field(r => r.Artifacts, s_kept, "How long an artifact is kept after its last use.")
+            "How long a job is kept after its end. A repeated submit is recognised as long as its job is kept.",
+            "90d", "no limit")
+        .Field(r => r.Guests, s_kept, "How long the record of work for another region is kept.", "90d",
+            "as long as its job")
+        .Field(r => r.Logs, s_kept, "How long a log is kept after its end.", "90d", "as long as its job")
+        .Field(r => r.Artifacts, s_kept,
+            "How long a copy from another region, or an artifact that no job refers to, is kept after its last use.")
         .Field(r => r.Audit, s_kept, "How long [calls](../operate/sign-in.md#who-did-what) are kept.")
         .Field(r => r.MaxAuditEntries, Whole(1_000), "How many calls are kept.", name: "auditEntries")
         .Field(r => r.MaxLogBytes, Size(MiB),
             "The size of all logs above which the oldest are removed, beginning with those above 8 MiB.",
-            name: "logBytes")
+            "20GiB", "no limit", name: "logBytes")
         .Field(r => r.MaxArtifactBytes, Size(MiB),
-            "The size of all artifacts above which the oldest are removed. "
-            + "Files that an active or [kept](cli.md#keep) job refers to are never removed.", name: "artifactBytes")
+            "The size of all artifacts above which the oldest ended jobs lose their working files, and then their "
+            + "other files. "
+            + "Files that an active or [kept](cli.md#keep) job refers to are never removed.",
+            "2TiB", "no limit", name: "artifactBytes")
         .Field(r => r.SweepEvery, Duration("1s", "1d"), "The interval between clean-ups.");
 
     public static SettingTable<RegionServices> Services { get; } =

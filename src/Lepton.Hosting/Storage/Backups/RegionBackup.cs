@@ -133,16 +133,13 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
     private async Task<IReadOnlyCollection<string>> Named(string store, RegionFolder source, CancellationToken cancel)
     {
         var named = await NamedArtifacts.Read(
-            prefix => StoreCopy.Scan(store, prefix, codec, cancel), Peek, usesFilters: false, cancel);
+            prefix => StoreCopy.Scan(store, prefix, codec, cancel), Open, cancel);
         return named.Hashes;
 
-        async Task<byte[]?> Peek(string hash, CancellationToken stop)
-        {
-            var file = new FileInfo(Path.Combine(source.Artifacts, hash[..2], hash[2..]));
-            return file.Exists && file.Length <= ListedFiles.IndexBytesAtMost
-                ? await File.ReadAllBytesAsync(file.FullName, stop)
-                : null;
-        }
+        ValueTask<Stream?> Open(string hash, CancellationToken stop) =>
+            new(Path.Combine(source.Artifacts, hash[..2], hash[2..]) is var path && File.Exists(path)
+                ? File.OpenRead(path)
+                : null);
     }
 
     /// <summary>Old backups first, then the artifacts that none of the others names.</summary>

@@ -17,6 +17,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     private readonly List<CallId> _held = [];
     private JobRow? _row;
     private HeldKeyRow? _heldKey;
+    private JobDeleted? _deleted;
     private JobProgress? _progress;
     private JobOutputs? _outputs;
     private FailedGangs? _gangs;
@@ -41,6 +42,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         (_row, _heldKey) = (own as JobRow, own as HeldKeyRow);
+        _deleted = JobDeleted.In(_heldKey);
+        if (_heldKey is { IsExpired: true }) _heldKey = null;      // its key is free again
         if (_row is null) return;
         if (scanned is [.., MapsRow maps]) _row = maps.ApplyTo(_row);
         var rows = scanned.OfType<TaskRow>().Where(r => r.Task.Job == job).ToList();
@@ -107,6 +110,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
             case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
             case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;
+            case DeleteJob delete: effects.Reply(call, Delete(delete, effects)); break;
             case NoteRent note:
                 if (_row is not null && !(_row.Paid?.At >= note.Paid.At && _row.Paid.UsdMicros >= note.Paid.UsdMicros))
                 {
@@ -131,6 +135,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     {
         switch (sent)
         {
+            case not null when _row is null: break;       // it was deleted meanwhile
             case JobReady ready: Announced(ready, effects); break;
             case DescribeTask when reply is TaskDescription { Row: var row } && row.Phase.IsTerminal():
                 Heard(row.AsEnded(), now, effects);
@@ -152,7 +157,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
 
         if (sent is JobClosed closed && ReferenceEquals(closed, _closing)) ToldOfEnd(effects);
         // What was owed is struck out with the next write; an ended job writes no more by itself, and would be woken for ever.
-        else if (_row?.EndedAt is not null) effects.Save();
+        else if (_row?.EndedAt is not null || _heldKey is not null) effects.Save();
     }
 
     public void Tick(Moment now, Effects effects)
@@ -229,16 +234,22 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         else
         {
             _heldKey = new HeldKeyRow { Job = job, HeldFor = hold.For, HeldAt = now.At };
+            _deleted = null;
             effects.Save();
             effects.Reply(call, Ack.Done);
         }
     }
 
-    private Refused TakenElsewhere() => new(
+    private Refused TakenElsewhere() => _deleted is not null ? KeyOfDeleted() : new(
         RefusalCode.Conflict,
         $"The idempotency key was used at {_heldKey!.HeldAt:u} for job {_heldKey.HeldFor}, "
             + (_heldKey.HeldFor.Owner == self ? "which has a buddy." : $"whose residency keeps it out of {self}."),
         "The spec may have changed between the two requests. Use a new key for a new job.");
+
+    private Refused KeyOfDeleted() => new(
+        RefusalCode.Conflict,
+        $"The idempotency key was used for job {job}, which was {_deleted!.Deletion.Words}.",
+        "Use a new key for a new job.");
 
     private void TakeEnd(TaskEnded ended, CallId call, Moment now, Effects effects)
     {
@@ -423,6 +434,19 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         return Describe();
     }
 
+    private Reply Delete(DeleteJob delete, Effects effects)
+    {
+        if (_row is null) return _deleted is null ? Unknown() : new DeletionDone(_deleted.Deletion);
+        if (JobDeletions.Refusal(_row, delete.Deletion) is { } refused) return refused;
+        var earlier = JobDeletions.Earlier(_row, delete.Deletion);
+        if (delete.IsDryRun || earlier is not null) return new DeletionDone(earlier);
+        var after = JobDeletions.After(_row, delete.Deletion);
+        (_row, _heldKey) = (after as JobRow, after as HeldKeyRow);
+        _deleted = JobDeleted.In(_heldKey);
+        effects.Save();
+        return new DeletionDone(null);
+    }
+
     private void TakeAwaited(JobId other, Reply reply, Effects effects)
     {
         if (_row is not { EndedAt: null, CancelAsked: false } || !_row.Awaited.OrEmpty().Contains(other)) return;
@@ -445,7 +469,11 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         DoomedGroups = _row.DoomedGroups.OrEmpty(),
         Accepted = _row.Accepted.OrEmpty(),
         IsKept = _row.IsKept,
-        ExpiresAt = _row.IsKept ? null : _row.EndedAt + Workspaces.RetentionOf(_row.Spec, settings.JobRetention),
+        ExpiresAt = _row.IsKept || (settings.KeepsJobs && !JobDeletions.IsBookkeeping(_row.Spec))
+            ? null
+            : _row.EndedAt + Workspaces.RetentionOf(_row.Spec, settings.JobRetention),
+        Deletions = _row.Deletions,
+        TakesDeletions = true,
         Awaited = _row.Awaited.OrEmpty(),
         Incidents = _row.Incidents,
         Webhooks = _row.Webhooks,
@@ -456,5 +484,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
 
     private Refused Unknown() => new(
         RefusalCode.NotFound, $"Job {job} is not known in region {self}.",
-        "It may have been submitted elsewhere, or its record may have expired.");
+        "It may have been submitted elsewhere, or its record may have expired.")
+    {
+        Deleted = _deleted,
+    };
 }

@@ -65,6 +65,7 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
         Links = _state.Settings.Links.Links,
         Budgets = _state.Usage.Budgets,
         PriceHistory = _state.Usage.Totals?.Prices,
+        KeepsJobs = _state.Settings.KeepsJobs,
         LedgerOnlyBefore = now.At - _state.Settings.JobRetention is { } kept && _state.Usage.Totals?.Since < kept
             ? kept
             : null,

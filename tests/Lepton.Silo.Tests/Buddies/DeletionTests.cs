@@ -1,0 +1,79 @@
+using System.Text;
+using Lepton.Client;
+using Lepton.Contracts;
+using Lepton.Hosting;
+using Lepton.Model;
+using Lepton.Silo.Tests.SignIn;
+using Lepton.Tests.Shared;
+using static Lepton.Silo.Tests.Buddies.BuddyFleet;
+
+namespace Lepton.Silo.Tests.Buddies;
+
+/// <summary>A deletion reaches every region that has something of the job.</summary>
+[IntegrationTier]
+public sealed class DeletionTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("buddy")]
+    [InlineData("region")]
+    public async Task A_deleted_job_frees_all_regions_also_one_that_was_down(string durability)
+    {
+        await using var fleet = new BuddyFleet();
+        await fleet.StartAll();
+        var (east, job) = (fleet.At(East), await Succeeded(fleet, durability));
+        Assert.True(JobId.TryParse(job, out var id));
+        await (await Answer(() => east.OpenOutputAsync($"{job}/0", "model", 0, Cancel))).Content.DisposeAsync();
+        var all = new DeleteOptions { OlderThan = TimeSpan.Zero, DryRun = true };
+        var planned = Assert.Single(await east.DeleteAllAsync(all, Cancel).ToListAsync(Cancel));
+        Assert.Equal((job, Encoding.UTF8.GetByteCount(QuickNode.Log + QuickNode.Output)), (planned.Id, planned.Bytes));
+        var young = all with { OlderThan = TimeSpan.FromDays(1), DryRun = false };
+        Assert.Empty(await east.DeleteAllAsync(young, Cancel).ToListAsync(Cancel));
+
+        await fleet.Stop(South);
+        await Answer(() => new JobHandle(east, job).DeleteAsync(cancel: Cancel));
+        await fleet.Start(South);
+
+        await SignedInFleet.Eventually("all regions to be empty", async () =>
+        {
+            foreach (var region in (string[])[East, West, South])
+            {
+                var rows = fleet.Get<IRegionStore>(region).Scan(new("", false), Cancel);
+                if (fleet.Get<RegionArtifacts>(region).TotalBytes > 0 || fleet.Get<FileLogStore>(region).Of(id).Any()
+                    || await rows.AnyAsync(record => record.Value.Row is JobRow or TaskRow or GuestRow, Cancel))
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        });
+        var gone = await Assert.ThrowsAsync<LeptonException>(() => Answer(() => east.GetJobAsync(job[..16], Cancel)));
+        Assert.StartsWith($"Job {job} was deleted by local on ", gone.Message);
+        var again = await Assert.ThrowsAsync<LeptonException>(() => Submit(fleet, durability));
+        Assert.Contains("which was deleted", again.Message);
+        var unknown = id with { Key = id.Key[..^1] + (id.Key[^1] == '0' ? '1' : '0') };
+        var deleted = await DeletedJobs.Among([unknown, id], fleet.Get<IRegionGateway>(West), Cancel);
+        Assert.Equal([id], deleted.Keys);
+    }
+
+    /// <summary>A job of us-east that has run in ap-south.</summary>
+    private static async Task<string> Succeeded(BuddyFleet fleet, string durability)
+    {
+        await using var node = new QuickNode(fleet, South);
+        var job = await Submit(fleet, durability);
+        await SignedInFleet.Eventually(
+            "its end", async () => (await Answer(() => fleet.At(East).GetJobAsync(job, Cancel))).State == "Succeeded");
+        return job;
+    }
+
+    private static async Task<string> Submit(BuddyFleet fleet, string durability)
+    {
+        var spec = $$"""
+            {"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "done", "run": {"command": ["true"]},
+             "outputs": ["model"], "durability": "{{durability}}"}
+            """;
+        return (await Answer(() => fleet.At(East).SubmitAsync(spec, new SubmitOptions("us-east/done"), Cancel))).Job;
+    }
+}
