@@ -78,8 +78,15 @@ class JobTests(FleetTest):
         self.assertIn("no task has a usable checkpoint", self.said.getvalue())
         again.keep()
         self.assertTrue(again.info()["kept"])
+        again.wait(LIMIT)
+        with self.refused("is kept"):
+            again.delete()
         again.keep(False)
         self.assertFalse(again.info().get("kept"))
+        self.assertEqual([again.id], [one.id for one in lp.Client().delete_jobs(again.id, dry_run=True)])
+        self.assertIsNone(again.delete().earlier)
+        with self.refused("was deleted by"):
+            again.info()
 
     def test_keeps_the_working_files_of_a_failed_task_and_retries_only_that_task(self) -> None:
         with lp.job("two") as job:

@@ -15,6 +15,7 @@ if sys.hexversion < 0x030A0000:
 
 if TYPE_CHECKING:
     from ._client import Client, attach
+    from ._deleting import DeletedJob
     from ._deploy import apply_schedule, deploy, serve, service, services
     from ._errors import LeptonError, TaskFailed
     from ._files import File, Folder
@@ -52,6 +53,7 @@ else:
 
 _MODULES = {
     "_client": ("Client", "attach"),
+    "_deleting": ("DeletedJob",),
     "_deploy": ("apply_schedule", "deploy", "serve", "service", "services"),
     "_errors": ("LeptonError", "TaskFailed"),
     "_files": ("File", "Folder"),
@@ -76,10 +78,10 @@ _MODULES = {
 __version__ = VERSION
 
 __all__ = [
-    "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job", "LeptonError",
-    "Map", "MapProgress", "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Schedule", "Service",
-    "ServiceStatus", "Storage", "StorageUse",
-    "StoredObject", "Sweep", "Task", "TaskFailed", "apply_schedule", "attach", "cache_dir",
+    "Checkpoint", "Client", "DeletedJob", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job",
+    "LeptonError", "Map", "MapProgress", "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Schedule",
+    "Service", "ServiceStatus", "Storage", "StorageUse", "StoredObject", "Sweep", "Task", "TaskFailed",
+    "apply_schedule", "attach", "cache_dir",
     "checkpoint_dir", "csv", "deploy", "job", "lines", "log", "loguniform", "objects", "output_dir", "parquet",
     "randint", "run", "schedule", "schedules", "serve", "service", "services", "sweep", "task", "uniform",
 ]

@@ -5,6 +5,7 @@ from typing import Any, Literal
 from urllib.parse import quote
 
 from . import _settings
+from ._deleting import DeletedJob, delete
 from ._errors import LeptonError
 from ._http import Connection
 from ._job import Job, submit
@@ -47,6 +48,23 @@ class Client:
     def storage(self, region: str | None = None) -> Storage:
         """What teams, users and the 20 largest jobs store, in all regions or in one."""
         return storage_of(self._connection.get("/api/v1/storage", region=region))
+
+    def delete_jobs(
+        self,
+        *ids: str,
+        older_than: str | None = None,
+        name: str | None = None,
+        state: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        queue: str | None = None,
+        user: str | None = None,
+        working_files: bool = False,
+        dry_run: bool = False,
+    ) -> list[DeletedJob]:
+        """Deletes ended jobs or only their working files: by their ids, or by an age such as "30d" and filters."""
+        label = [f"{key}={value}" for key, value in (labels or {}).items()]
+        chosen = {"olderThan": older_than, "name": name, "state": state, "label": label, "queue": queue, "user": user}
+        return delete(self._connection, ids, workingFiles=working_files, dryRun=dry_run, **chosen)
 
     def set_queue_state(self, name: str, state: Literal["open", "held", "closed"]) -> None:
         """Holds, closes or opens a queue or cohort in all regions. It takes the key of an admin."""

@@ -11,6 +11,7 @@ from concurrent import futures
 from typing import Any, Generic, TypeVar
 
 from . import _tables
+from ._deleting import DeletedJob, delete
 from ._errors import LeptonError, TaskFailed
 from ._goodput import Goodput, goodput_of
 from ._http import Connection, Json
@@ -128,8 +129,12 @@ class Job:
         self._change("release")
 
     def keep(self, kept: bool = True) -> None:
-        """Protects the job and its outputs from retention, or ends that."""
+        """Protects the job and its outputs from deletion and retention, or ends that."""
         self._connection.send("PUT" if kept else "DELETE", f"{self._route}/keep")
+
+    def delete(self, *, working_files: bool = False, dry_run: bool = False) -> DeletedJob:
+        """Deletes the ended job with its files and logs, or only its working files."""
+        return delete(self._connection, [self.id], workingFiles=working_files, dryRun=dry_run)[0]
 
     def retry(
         self,

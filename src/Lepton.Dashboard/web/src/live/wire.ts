@@ -46,6 +46,8 @@ export type TaskSeries = Schemas["TaskSeries"];
 export type MetricSeries = Schemas["MetricSeries"];
 
 export type Job = Schemas["JobSummary"];
+export type DeletedJob = Schemas["DeletedJob"];
+export type DeletionReport = Schemas["DeletionReport"];
 export type JobDetail = Schemas["JobDetail"];
 export type MapProgress = Schemas["MapProgress"];
 export type Goodput = Schemas["JobGoodput"];

@@ -8,6 +8,7 @@ import type { Goodput, JobDetail } from "../live/wire";
 import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
+import { DeleteJobs } from "../parts/DeleteJobs";
 import { Facts, Labels } from "../parts/Facts";
 import { Prose } from "../parts/Prose";
 import { userFact } from "../parts/Users";
@@ -20,7 +21,7 @@ import { Notice } from "../parts/Notice";
 import { Progress } from "../parts/Progress";
 import { JobState } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
-import { clock, count, demand, duration, many, since } from "../parts/words";
+import { clock, count, demand, duration, many, plain, since } from "../parts/words";
 import { CurvesAndLog } from "../training/CurvesAndLog";
 import { Incidents } from "../training/Incidents";
 import { Interruptions } from "../training/Interruptions";
@@ -80,7 +81,10 @@ export function JobPage({ id }: { id: string }) {
             <Link href={`/submit?from=${job.id}`}>Edit and resubmit</Link>
             <JobChanges job={job} done={live.again} />
             {isOver(job.state) ? (
-              <Retry job={job} goodput={goodput.data} />
+              <>
+                <Retry job={job} goodput={goodput.data} />
+                <DeleteJobs of={{ job: job.id }} done={() => location.reload()} />
+              </>
             ) : (
               <Confirm
                 word="Cancel job"
@@ -143,6 +147,12 @@ export function JobPage({ id }: { id: string }) {
                       deleted on {clock(job.expiresAt)}, unless you run <code>lepton keep {job.id}</code>
                     </>
                   ),
+              Deleted: job.deleted?.map((one) => (
+                <div key={`${one.part} ${one.region}`}>
+                  {plain(one.part)} by {one.by}
+                  {one.region && ` of ${one.region}`}, {clock(one.at)}
+                </div>
+              )),
               "Retry of": job.retryOf && <Link href={`/jobs/${job.retryOf}`}>{job.retryOf}</Link>,
               Labels: <Labels of={job.labels} />,
             }}

@@ -1,9 +1,10 @@
 import { useState } from "react";
-import { Link } from "../frame/address";
+import { Link, useFilters } from "../frame/address";
 import { api } from "../live/ask";
 import { useJobCosts } from "../live/useJobCosts";
 import type { Job, Service } from "../live/wire";
 import { Title } from "../parts/Card";
+import { DeleteJobs } from "../parts/DeleteJobs";
 import { PlaceCells, placeColumns } from "../parts/JobCells";
 import { ListPanel } from "../parts/ListPanel";
 import { rate, Steps, timeLeft } from "../parts/Progress";
@@ -61,12 +62,18 @@ export function Jobs() {
   const [shown, setShown] = useState<Job[]>([]);
   const costs = useJobCosts(shown);
   const { services, without } = useReplicas();
+  const [filters] = useFilters();
+  const chosen = (name: string) => filters.get(name) ?? "";
   return (
     <>
       <Title
         extra={
           <>
             <span className="gap" />
+            <DeleteJobs
+              of={{ state: chosen("state"), filter: chosen("filter"), user: chosen("user") }}
+              done={() => location.reload()}
+            />
             <Link href="/submit" className="button main">
               Submit a job
             </Link>
