@@ -13,6 +13,7 @@ using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
 using Lepton.Links;
 using Lepton.Linux;
+using Lepton.Model;
 using Lepton.Regions.Releases;
 using Lepton.Regions.Secrets;
 using Lepton.Regions.Serving;
@@ -159,6 +160,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapSecrets();
                 app.MapTunnels();
                 app.MapSessions();
+                app.MapHeldFiles();
                 app.MapLeptonDashboard(others.Addresses);
             }
 
@@ -299,6 +301,9 @@ public sealed class RegionHost : IAsyncDisposable
         {
             var (key, machines) = (provider.GetService<IMachineKey>(), provider.GetService<MachineHttp>());
             var (http, gateway) = (BuddyLogServices.ToRegions(provider), provider.GetRequiredService<IRegionGateway>());
+            Func<ArtifactRef, CancellationToken, Task<Stream>> AlsoOnNodes(
+                Func<ArtifactRef, CancellationToken, Task<Stream>> stored) =>
+                provider.GetService<HeldContents>()?.Beside(stored) ?? stored;
             return new ClusterLepton(
                 provider.GetRequiredService<IGrainFactory>(),
                 gateway,
@@ -307,8 +312,8 @@ public sealed class RegionHost : IAsyncDisposable
                 endpoint => endpoint.Region == configuration.Id ? provider.GetRequiredService<ILogStore>() : new RegionDataClient(http, endpoint.Http))
             {
                 PeerConnections = machines is null ? null : endpoint => PeerApis.NewClient(machines, endpoint.Http),
-                Artifacts = provider.GetRequiredService<IArtifactStore>().Fetch,
-                Contents = provider.GetRequiredService<ArtifactReader>().Open,
+                Artifacts = AlsoOnNodes(provider.GetRequiredService<IArtifactStore>().Fetch),
+                Contents = AlsoOnNodes(provider.GetRequiredService<ArtifactReader>().Open),
                 Series = endpoint => endpoint.Region == configuration.Id
                     ? provider.GetRequiredService<SeriesStore>().Files
                     : new RegionDataClient(http, endpoint.Http) { IsOfSeries = true },

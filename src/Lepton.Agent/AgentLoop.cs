@@ -86,6 +86,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void HasInputs(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasInputs(keys, fx));
 
+    public void Holds(HeldTotals files) => Post((_, fx) => _machine.Holds(files, fx));
+
     public void HasEnvironments(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasEnvironments(keys, fx));
 
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>

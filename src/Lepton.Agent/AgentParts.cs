@@ -9,6 +9,7 @@ using Lepton.Agent.Devices.Watching;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Health;
+using Lepton.Agent.Holding;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Pods;
@@ -97,6 +98,9 @@ internal sealed record AgentParts(
 
     /// <summary>What tasks have reported, on its way to the region; null: their last values are enough.</summary>
     public LeftLogs? LeftSeries { get; init; }
+
+    /// <summary>Working files of attempts that are over, on their way to the region.</summary>
+    public HeldFiles Held { get; init; } = new(StateFolder, Node, Data, new());
 
     public NodeConditions Conditions { get; init; } = new();
 

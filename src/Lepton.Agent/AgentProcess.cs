@@ -10,6 +10,7 @@ using Lepton.Agent.Devices.Telemetry;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Health;
+using Lepton.Agent.Holding;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Link;
@@ -222,8 +223,11 @@ internal static class AgentProcess
         if (engineWatch is not null) await engineWatch.Check(CancellationToken.None);
         parts.Environments.Changed = loop.HasEnvironments;
         parts.Cache.Changed = loop.HasInputs;
+        parts.Held.Changed = loop.Holds;
+        loop.Holds(parts.Held.Totals);
         host = parts.NewHost(loop);
-        power?.IsIdle = () => !host.Live.Any(run => PowerOffWatch.KeepsOn(options.Node, run.Task, run.IsPaused));
+        power?.IsIdle = () => parts.Held.Totals.Attempts == 0
+            && !host.Live.Any(run => PowerOffWatch.KeepsOn(options.Node, run.Task, run.IsPaused));
         var disk = options.KeepFree is null ? null : new AttemptDisk(host, options.StateFolder);
         if (disk is not null) parts.SharedDisk = new SharedDisk(disk);
         var adopted = await loop.Adopt(host);
@@ -241,9 +245,9 @@ internal static class AgentProcess
             () => loop.IsCutOff,
             HandOver);
         new HealthWatch(parts.Conditions, parts.Probes, checks, keepers, log)
-            .Start(loop.SetCondition, host.EndForNode, () => host.IsIdle, ends.Token);
+            .Start(SetCondition, host.EndForNode, () => host.IsIdle, ends.Token);
         if (options.KeepFree is { } free) BackgroundTask.Supervise(new DiskWatch(disk!, free, log).Run, ends.Token);
-        BackgroundTask.Supervise(stop => UnsentOutputs.Watch(parts.StateFolder, stop), ends.Token);
+        new HeldMover(parts.Held, data).Start(ends.Token);
         BackgroundTask.Supervise(parts.Cache.Watch, ends.Token);
         BackgroundTask.Supervise(enforced.Watch, ends.Token);
         if (engineWatch is not null) BackgroundTask.Supervise(engineWatch.Run, ends.Token);
@@ -257,7 +261,7 @@ internal static class AgentProcess
         await using var metrics =
             await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log, MayReadMetrics);
         metrics.Show(parts.Cache, options.Node);
-        var routes = new TunnelRoutes(parts.Replicas, host.SessionsOf);
+        var routes = new TunnelRoutes(parts.Replicas, host.SessionsOf, parts.Held);
         await using var tunnels = dialer =
             new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers, isWanted: false);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);
@@ -272,6 +276,12 @@ internal static class AgentProcess
         if (exit != AgentExit.HandedOver) await TaskWait.EndsWithin(Cleaned(host, parts), s_waitForCleaning);
         AgentEvents.Ends(log, options.Node, exit);
         return exit == AgentExit.Replaced ? Replaced : 0;
+
+        void SetCondition(NodeConditionKind kind, string? message) => loop.SetCondition(
+            kind,
+            kind == NodeConditionKind.Disk && message is not null && parts.Held.Totals is { Attempts: > 0 } held
+                ? $"{message} It holds {Readable.Size(held.Bytes)} of working files until the store takes them."
+                : message);
 
         bool MayReadMetrics(uint? user) => teams.HasSignIn || ConnectionOwner.IsOwnOrRoot(user)
             || (user is { } id && MachineUser.NameOf(id) == teams.SiloUser);

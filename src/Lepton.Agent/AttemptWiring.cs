@@ -32,6 +32,7 @@ internal static class AttemptWiring
         parts.Spares,
         parts.LeftLogs,
         parts.LeftSeries,
+        parts.Held,
         parts.KeepingIsOver,
         parts.Clock,
         parts.Log);
@@ -85,7 +86,7 @@ internal static class AttemptWiring
         };
         var (saves, restore, writes, checkpoints, shared, separate, paths, resume) =
             parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
-        var workingFiles = new WorkingFiles(assignment, folder, copies, staging, node, state);
+        var workingFiles = new WorkingFiles(assignment, folder, parts.Held, staging);
 
         // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
         // task's team could replace a file that another hook writes.
@@ -145,7 +146,7 @@ internal static class AttemptWiring
             log,
             new GrantedDevices(assignment, folder, parts.Devices, parts.MpsGrace),
             checkpoints,
-            new Outputs(assignment, folder, copies, new(assignment, folder, staging), node, state),
+            new Outputs(assignment, folder, copies, new(assignment, folder, staging), node),
             copies,
             workingFiles,
             health,

@@ -118,7 +118,12 @@ public interface ILeptonFleet
         throw new NotSupportedException($"{GetType().Name} invites nobody.");
 
     /// <summary>Ends the identity of a node, named as <c>region/name</c>. Its agent is cut off, and what it runs goes on elsewhere.</summary>
+    /// <remarks>It is refused while the node has the only copy of working files.</remarks>
     Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} removes nobody.");
+
+    /// <summary>Removes a node, and gives up the working files that exist only there.</summary>
+    Task<NodeRemoved> ForceRemoveNodeAsync(string id, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} removes nobody.");
 
     /// <summary>Revokes the certificates of a Kubernetes cluster's bridge and nodes, in the server's region.</summary>

@@ -265,7 +265,10 @@ public sealed class ClusterLepton : ILepton
         _topics.Members.InviteAsync(request, cancel);
 
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
-        _topics.Members.RemoveNodeAsync(id, cancel);
+        _topics.Members.RemoveNodeAsync(id, isForced: false, cancel);
+
+    public Task<NodeRemoved> ForceRemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        _topics.Members.RemoveNodeAsync(id, isForced: true, cancel);
 
     public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
         _topics.Regions.ListHoldingsAsync(cancel);

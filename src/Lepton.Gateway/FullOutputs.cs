@@ -46,7 +46,19 @@ internal sealed class FullOutputs(Func<ArtifactRef, CancellationToken, Task<Stre
     {
         if (!files.OrEmpty().Any(file => file.Listed > 0)) return files;
         var all = new List<ArtifactRef>();
-        foreach (var file in files) all.AddRange(await Of([file], cancel));
+        foreach (var file in files)
+        {
+            try
+            {
+                all.AddRange((await Of([file], cancel)).Select(one => WorkingFileList.InList(one, file)));
+            }
+            catch (Exception) when (file.Held is { IsLost: true } && !cancel.IsCancellationRequested)
+            {
+                // The list was lost with its files, and stands for them.
+                all.Add(file);
+            }
+        }
+
         return [.. all];
     }
 
@@ -61,7 +73,9 @@ internal sealed class FullOutputs(Func<ArtifactRef, CancellationToken, Task<Stre
             row = row with { Attempts = row.Attempts.SetItem(i, attempt with { End = end }) };
         }
 
-        return row;
+        return row is { EarlierWorkingFiles: { IsDefaultOrEmpty: false } earlier }
+            ? row with { EarlierWorkingFiles = await WorkingFiles(earlier, cancel) }
+            : row;
     }
 
     private static bool IsPassing(Exception failure) => failure is OperationCanceledException or IOException

@@ -150,7 +150,8 @@ internal static class WireMap
         NonFiniteMetrics = MetricMap.NonFinite(t.Metrics),
         Artifacts = Of(t.Artifacts),
         WorkingFiles = WorkingFilesOf(t.WorkingFiles, t.Artifacts),
-        WorkingFilesNote = t.WorkingFilesNote,
+        WorkingFilesNote = NoteOf(t.WorkingFiles, t.WorkingFilesNote, t.Withheld),
+        WorkingFilesLeftOut = t.WorkingFilesLeftOut,
         Residency = t.Residency.Names(),
     };
 
@@ -194,7 +195,9 @@ internal static class WireMap
             NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),
             Artifacts = Of(counts ? end?.Artifacts ?? [] : []),
             WorkingFiles = counts ? WorkingFilesOf(WorkingFileList.Of(row), end?.Artifacts ?? []) : null,
-            WorkingFilesNote = WorkingFileList.NoteOf(row),
+            WorkingFilesNote = NoteOf(
+                counts ? WorkingFileList.Of(row) : [], WorkingFileList.NoteOf(row), WorkingFileList.WithheldOf(row)),
+            WorkingFilesLeftOut = end?.WorkingFilesLeftOut,
             Residency = job.Spec.Residency.Names(),
             TakenFrom = row?.TakenFrom?.ToString(),
             PublishedTo = row?.Publication is { Failure: null } published ? published.Prefix : null,
@@ -391,7 +394,12 @@ internal static class WireMap
 
     private static ImmutableArray<TaskArtifact>? WorkingFilesOf(
         ImmutableArray<ArtifactRef> files, ImmutableArray<ArtifactRef> outputs) =>
-        WorkingFileList.Beside(files, outputs) is { IsEmpty: false } named ? Of(named) : null;
+        WorkingFileList.Beside(files, outputs) is { IsEmpty: false } named
+            ? [.. Of(named).Zip(named, (shown, file) => HeldPlaces.Shown(shown, file.Held))]
+            : null;
+
+    private static string? NoteOf(ImmutableArray<ArtifactRef> files, string? note, HeldPlace? withheld) =>
+        HeldPlaces.Note([.. files.OrEmpty().DistinctBy(file => file.Name)], note, withheld);
 
     private static ImmutableArray<TaskArtifact> Of(ImmutableArray<ArtifactRef> artifacts) =>
     [

@@ -89,6 +89,68 @@ public sealed class FullDiskTests
         }
     }
 
+    [Fact]
+    public async Task Working_files_for_which_the_store_has_no_space_come_from_their_node_until_it_is_given_up()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var data = Directory.CreateDirectory(Path.Combine(SmallDisk(), "held")).FullName;
+        try
+        {
+            await using var fleet = new SiloFleet(Region, "eu-west");
+            Directory.CreateSymbolicLink(Path.Combine(fleet.Home, Region), data);
+            fleet.StartSilo(Region);
+            fleet.StartSilo("eu-west");
+            fleet.StartAgent(Region);
+            await fleet.Eventually(
+                "a node", Region, async c => (await c.ListNodesAsync(new NodeFilter())).Items is [{ State: "Ready" }]);
+            await fleet.Eventually(
+                "the other region", "eu-west", async c => (await c.GetRegionAsync(Region)).State == RegionDetail.Ready);
+            var lepton = fleet.Client(Region);
+            const string Model = """
+                {"apiVersion": "lepton.dev/v1", "kind": "Task", "resources": {"cpus": 0.5, "memory": "64MiB"},
+                 "name": "model", "run": {"command": ["/bin/sh", "-c", "truncate -s 20M m.pt"]} }
+                """;
+            var job = (await lepton.SubmitAsync(Model, new SubmitOptions(), cancel)).Job;
+            await fleet.Eventually("its end", Region, async c => (await c.GetJobAsync(job)).State == "Succeeded");
+
+            await fleet.KillAgent(Region);
+            fleet.StartAgent(Region);
+            await fleet.Eventually("the reason", Region, async _ => (await Listed()).StaysBecause is not null);
+            foreach (var region in (string[])[Region, "eu-west"])
+            {
+                await fleet.Eventually($"a download in {region}", region, async c =>
+                {
+                    await using var output = await c.OpenOutputAsync($"{job}/0", "m.pt", 1 << 20, cancel);
+                    using var content = new MemoryStream();
+                    await output.Content.CopyToAsync(content, cancel);
+                    return content.Length == 19 << 20;
+                });
+            }
+
+            await fleet.KillAgent(Region);
+            await fleet.Eventually(
+                "its loss", Region, async c => (await c.ListNodesAsync(new NodeFilter())).Items is [{ State: "Lost" }]);
+            Assert.Equal(ProblemCodes.RegionUnreachable, (await Refusal(Open)).Code);
+            var kept = await Refusal(() => lepton.RemoveNodeAsync($"{Region}/n01", cancel));
+            Assert.Contains("holds the only copy of 20 MiB", kept.Message, StringComparison.Ordinal);
+
+            await lepton.ForceRemoveNodeAsync($"{Region}/n01", cancel);
+            Assert.True((await Listed()).Lost);
+            Assert.EndsWith($"was lost with {Region}/n01.", (await Refusal(Open)).Message, StringComparison.Ordinal);
+
+            async Task<TaskArtifact> Listed() =>
+                Assert.Single((await lepton.GetTaskAsync($"{job}/0", cancel)).WorkingFiles!.Value);
+
+            Task Open() => lepton.OpenOutputAsync($"{job}/0", "m.pt", 0, cancel);
+
+            static Task<LeptonException> Refusal(Func<Task> call) => Assert.ThrowsAsync<LeptonException>(call);
+        }
+        finally
+        {
+            Directory.Delete(data, recursive: true);
+        }
+    }
+
     private static string SmallDisk()
     {
         var disk = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");

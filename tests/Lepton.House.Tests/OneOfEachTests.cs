@@ -29,7 +29,7 @@ public sealed class OneOfEachTests
             + @"|new (File|Directory)Info|Native\.(Link|Rename|Append)|FileCalls\.(Hold\w*|Names?|MakeLink))\(";
         OnlyIn(Outside, $"{ByPath}[^;{{]*({OfJob})");
         OnlyIn(
-            Outside + "|/(TaskMounts|Checkpoint(Folder|Restore|Sender)|SetSnapshot|FileUpload|UnsentOutputs|MapStaging"
+            Outside + "|/(TaskMounts|Checkpoint(Folder|Restore|Sender)|SetSnapshot|FileUpload|HeldSet|MapStaging"
             + @"|ProcessRunner|TaskSetting|TeamFolders|AttemptInputs|Staging)\.cs",
             $@"(?s)\A(?=.*?({OfJob})).*?{ByPath}");
     }

@@ -279,6 +279,8 @@ internal sealed class TaskPageReader
         {
             WorkingFiles = group.Publishes(index, job.Accepted) ? WorkingFileList.Of(row) : [],
             WorkingFilesNote = WorkingFileList.NoteOf(row),
+            WorkingFilesLeftOut = row?.Current?.End?.WorkingFilesLeftOut,
+            Withheld = WorkingFileList.WithheldOf(row),
             StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null },
             Progress = seen.IsTerminal() && end?.Progress is { } last
                 ? new(last with { Total = last.Total ?? group.Template.Speed?.Steps }, null)

@@ -49,9 +49,10 @@ internal sealed class JobSizes(IRegionStore rows, RegionId self, IStoredFiles? f
 
         var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept).Union(task.SetsNotResumed());
         foreach (var set in sets) await AddCheckpoint(set, task, tally);
+        var stored = WorkingFileList.Of(task).Where(file => file.Held is null);
+        foreach (var file in stored) tally.Add(Kind.WorkingFiles, file);
         foreach (var run in attempts)
         {
-            foreach (var file in run.End?.WorkingFiles ?? []) tally.Add(Kind.WorkingFiles, file);
             if (run.Region != self) tally.Add(Kind.Logs, run.Region, run.End?.LogBytes ?? 0);
         }
     }

@@ -54,7 +54,8 @@ internal sealed class SessionRouter(
         }
     }
 
-    private async Task<NodeTunnel> TunnelTo(NodeId node, CancellationToken cancel)
+    /// <exception cref="LeptonException">The node dials none in time.</exception>
+    public async Task<NodeTunnel> TunnelTo(NodeId node, CancellationToken cancel)
     {
         var since = time.GetTimestamp();
         Reply? asked = null;

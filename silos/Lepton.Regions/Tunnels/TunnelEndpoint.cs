@@ -30,6 +30,9 @@ internal static class TunnelEndpoint
         services.AddHttpForwarder();
         services.AddSingleton<SessionRelay>();
         services.AddSingleton<SessionRouter>();
+        services.AddSingleton<HeldContents>();
+        services.AddSingleton(provider => WorkingFileSpace.Of(
+            provider.GetRequiredService<IBlobStore>(), provider.GetRequiredService<TimeProvider>()));
         if (configuration.Cluster is not null) services.AddHostedService<OtherSilos>();
     }
 

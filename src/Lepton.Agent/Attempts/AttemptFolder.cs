@@ -35,6 +35,12 @@ internal sealed class AttemptFolder(string path)
     /// <summary>The secrets of the task, which no remark may show.</summary>
     public IReadOnlyCollection<string> Secrets { get; set; } = [];
 
+    /// <summary>The names in the output folder that the region has not taken. They join the working files.</summary>
+    public IReadOnlyCollection<string> Unsent { get; set; } = [];
+
+    /// <summary>The reason for <see cref="Delete"/>.</summary>
+    public WhyDeleted WhyItGoes { get; set; }
+
     /// <summary>Working folder of the task unless its spec names another one.</summary>
     public string Work => AtHome(WorkName);
 
@@ -91,6 +97,8 @@ internal sealed class AttemptFolder(string path)
 
     /// <summary>What keeper and guard run beside their kills when the lease runs out; absent: nothing more.</summary>
     public string KillScript => In("kill");
+
+    private string StateFolder => System.IO.Path.GetFullPath("../..", System.IO.Path.GetFullPath(path));
 
     private string AssignmentFile => In(AssignmentName);
 
@@ -179,22 +187,23 @@ internal sealed class AttemptFolder(string path)
     public void Delete()
     {
         ReleaseTaskPath();
-        new ConfinedFolder(path).Delete();
+        Deletions.Delete(new(path), WhyItGoes, StateFolder, path);
     }
 
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
-    public void GiveBack() => Empty(OnNode);
+    public void GiveBack() => Empty(WhyDeleted.FilledDisk, OnNode);
 
-    public void RemoveRestored() => Empty(Restore);
+    public void RemoveRestored() => Empty(WhyDeleted.Remakable, Restore);
 
-    private void Empty(params string[] folders)
+    private void Empty(WhyDeleted why, params string[] folders)
     {
-        foreach (var folder in folders.Select(Confine))
+        foreach (var name in folders)
         {
             try
             {
-                if (folder.StateOf("") is null) continue;
-                folder.Delete();
+                var folder = Confine(name);
+                if (!folder.Entries(depth: 0).Any()) continue;
+                Deletions.Delete(folder, why, StateFolder, name);
                 folder.MakeFolder();
             }
             catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
@@ -264,8 +273,10 @@ internal sealed class AttemptFolder(string path)
         return new RecordedEnd(int.TryParse(WholeFile.Line(In("exit")), NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : null, lapsed);
     }
 
-    public static string NameOf(AttemptId attempt) =>
-        string.Concat(attempt.ToString().Select(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' ? c : '_'));
+    public static string NameOf(AttemptId attempt) => NameOfId(attempt.ToString());
+
+    public static string NameOfId(string attempt) =>
+        string.Concat(attempt.Select(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' ? c : '_'));
 
     public static string Root(string stateFolder) => System.IO.Path.Combine(stateFolder, "attempts");
 

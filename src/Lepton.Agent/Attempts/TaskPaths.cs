@@ -124,7 +124,7 @@ internal static partial class TaskPaths
         {
             var file = Path.Combine(home, AttemptFolder.AssignmentName);
             var assignment = File.Exists(file) ? AgentJson.Read<Assignment>(File.ReadAllText(file)) : null;
-            if (assignment is null) new ConfinedFolder(home).TryDelete();
+            if (assignment is null) Deletions.TryDelete(new(home), WhyDeleted.Remakable);
             else Native.Rename(home, AttemptFolder.Of(stateFolder, assignment.Attempt).Path);
         }
     }

@@ -38,7 +38,7 @@ internal sealed record FolderShape(Dictionary<string, long> Empty, List<string> 
     {
         foreach (var name in folder.ReadJobFiles().Intersect(deleted))
         {
-            folder.Confine(Path.Join(folder.Checkpoint, name.TrimEnd('/'))).Delete();
+            Deletions.Delete(folder.Confine(Path.Join(folder.Checkpoint, name.TrimEnd('/'))), WhyDeleted.Replaced);
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed class SharedFolder(
         else if (Run is { RestoreFrom: not null, GangSets: null } && Run.Template.CheckpointShared is null)
         {
             // The members have saved with manifests in separate folders, so each needs its own set again.
-            new ConfinedFolder(Path.Combine(Layout.GangFolder, Name!)).Delete();
+            Deletions.Delete(new(Path.Combine(Layout.GangFolder, Name!)), WhyDeleted.Replaced);
             members.Change(own => own with { Folder = null });
         }
 
@@ -87,7 +87,7 @@ internal sealed class SharedFolder(
         if (!Enter()) return;
         if (members.Rank == 0) await CopyJobFiles(local, cancel);
         if (folder.CheckpointInWork is not { } link) return;
-        folder.Confine(local).Delete();
+        Deletions.Delete(folder.Confine(local), WhyDeleted.Remakable);
         folder.Confine(folder.Work).MakeLink(link, folder.Checkpoint);
     }
 

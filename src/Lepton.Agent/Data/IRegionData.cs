@@ -77,6 +77,10 @@ internal interface IRegionData
     Task<FolderChanges> ReportFolder(AttemptId attempt, Contracts.FolderReport report, CancellationToken cancel) =>
         throw new InvalidDataException("This region takes no reports of folders.");
 
+    /// <summary>Asks about the working files that this node holds.</summary>
+    Task<Contracts.HeldAnswer> AskHeld(Contracts.HeldAsk ask, CancellationToken cancel) =>
+        throw new InvalidDataException("This region takes no working files.");
+
     /// <summary>No more will come: followers end.</summary>
     Task CompleteLog(AttemptId attempt, CancellationToken cancel);
 }

@@ -10,6 +10,7 @@ namespace Lepton.Agent.Data;
 internal sealed class RegionData : IRegionData, IDisposable
 {
     private static readonly TimeSpan s_logAnswerWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_heldAnswerWithin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_artifactWithin = TimeSpan.FromHours(1);
 
     private readonly RegionId _region;
@@ -141,6 +142,21 @@ internal sealed class RegionData : IRegionData, IDisposable
         _logs.Post(
             FolderReport.PathOf(attempt), report, FolderJson.Default.FolderReport, FolderJson.Default.FolderChanges,
             cancel);
+
+    public async Task<HeldAnswer> AskHeld(HeldAsk ask, CancellationToken cancel)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        late.CancelAfter(s_heldAnswerWithin);
+        try
+        {
+            return await _artifacts.Post(
+                HeldAsk.Route, ask, HeldJson.Default.HeldAsk, HeldJson.Default.HeldAnswer, late.Token);
+        }
+        catch (OperationCanceledException silent) when (!cancel.IsCancellationRequested)
+        {
+            throw new StoreUnavailableException($"{_address} gives no answer.", unknown: true, silent);
+        }
+    }
 
     public Task CompleteLog(AttemptId attempt, CancellationToken cancel) => _logs.Complete(attempt, cancel);
 

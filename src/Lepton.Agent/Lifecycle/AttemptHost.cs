@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Holding;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Pods;
@@ -24,6 +25,7 @@ internal sealed class AttemptHost(
     SpareFolders spares,
     LeftLogs leftLogs,
     LeftLogs? leftSeries,
+    HeldFiles held,
     CancellationTokenSource keepingIsOver,
     TimeProvider clock,
     ILogger log) : IAttemptHost
@@ -214,6 +216,7 @@ internal sealed class AttemptHost(
 
     private async Task Delete(AttemptFolder folder)
     {
+        if (held.Release(folder)) return;
         for (var left = 3; ; left--)
         {
             try

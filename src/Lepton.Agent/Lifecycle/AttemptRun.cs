@@ -50,6 +50,9 @@ internal sealed class AttemptRun(
     /// <summary>For sending outputs, where others wait for the capacity or a person wants the end now.</summary>
     private static readonly TimeSpan s_keepInHurry = TimeSpan.FromSeconds(30);
 
+    /// <summary>For working files at such an end. The node hashes and uploads the rest afterwards.</summary>
+    private static readonly TimeSpan s_holdInHurry = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan s_releaseAfter = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Workers often fail just before the member exits that ends their gang. They wait so long.</summary>
@@ -169,11 +172,15 @@ internal sealed class AttemptRun(
     /// <summary>Ends it at once and removes what it has written, because the disk space is needed.</summary>
     public void EndForDisk(string why)
     {
+        // What a program has finished is a result. It stays, and is not copied to the same disk now.
+        if (_execution is { Exited.IsCompleted: true })
+        {
+            _hurried.Cancel();
+            return;
+        }
+
         _tookTheDisk = true;
         Stop(AttemptEndCause.Internal, null, why);
-        if (!_isKeeping) return;
-        _hurried.Cancel();      // copies in the region would take the same space again
-        folder.GiveBack();
     }
 
     public void Dispose()
@@ -256,7 +263,19 @@ internal sealed class AttemptRun(
         if (follows && await IsStoppedWithin(gangNews())) end = Stopped(null, null);
         await runner.Remove(Attempt, folder);
         await devices.Release(end.EndedAt);
-        return end;
+        if (_execution is null || _tookTheDisk || _isHandedOver) return end;
+
+        // What the program has written is no less its only copy because the agent has failed.
+        try
+        {
+            folder.Unsent = [.. LeftList.OfOutputs(folder).Entries.Select(entry => entry.Name)];
+            return await WithWorkingFiles(end);
+        }
+        catch (Exception again)
+        {
+            AttemptEvents.Failed(logger, Attempt, again);
+            return end;
+        }
     }
 
     private void Record()
@@ -421,13 +440,13 @@ internal sealed class AttemptRun(
     }
 
     /// <summary>Files are uploaded for as long as the region takes them, unless somebody waits for the end.</summary>
-    private CancellationTokenSource TimeToKeep(AttemptEnd end)
+    private CancellationTokenSource TimeToKeep(AttemptEnd end, TimeSpan? inHurry = null)
     {
         var keeping = CancellationTokenSource.CreateLinkedTokenSource(leaving, _hurried.Token);
         if (end.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated or AttemptEndCause.Superseded
             or AttemptEndCause.Resized or AttemptEndCause.LeaseExpired or AttemptEndCause.DeviceFault)
         {
-            keeping.CancelAfter(s_keepInHurry);
+            keeping.CancelAfter(inHurry ?? s_keepInHurry);
         }
 
         return keeping;
@@ -436,10 +455,10 @@ internal sealed class AttemptRun(
     /// <summary>They come last, so that they take no time from the checkpoint and the outputs.</summary>
     private async Task<AttemptEnd> WithWorkingFiles(AttemptEnd end)
     {
-        using var keeping = TimeToKeep(end);
+        using var keeping = TimeToKeep(end, s_holdInHurry);
 
-        // The other members of a gang wait for the news of a failure.
-        if (assignment.Run.Gang is not null && end.IsFailure()) keeping.CancelAfter(s_keepInHurry);
+        // The other members of a gang wait for the news of a failure, on devices that it still has.
+        if (assignment.Run.Gang is not null && end.IsFailure()) keeping.CancelAfter(s_holdInHurry);
         return await workingFiles.Keep(end, outputs, keeping.Token);
     }
 

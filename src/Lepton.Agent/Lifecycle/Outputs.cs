@@ -14,15 +14,14 @@ namespace Lepton.Agent.Lifecycle;
 /// "exit non-zero" would be a lie, and such an end is not retried by default.
 /// </summary>
 internal sealed class Outputs(
-    Assignment assignment, AttemptFolder folder, RegionCopies copies, SecretFiles secrets, NodeId node,
-    string stateFolder)
+    Assignment assignment, AttemptFolder folder, RegionCopies copies, SecretFiles secrets, NodeId node)
 {
     /// <summary>The folder of a checkpoint that the region lacks, among the files that stay on the node.</summary>
     private const string UnsentCheckpoint = "unsent-checkpoint";
 
     private LeftList _left = LeftList.None;
     private OutputFiles _files = new([], [], []);
-    private IReadOnlyList<string> _fromWork = [], _shrunk = [];
+    private IReadOnlyList<string> _fromWork = [], _shrunk = [], _secret = [];
     private IReadOnlyList<ArtifactRef> _inherited = [];
     private List<LeftEntry> _unsent = [];
 
@@ -79,6 +78,7 @@ internal sealed class Outputs(
         }
 
         var unsent = upload.Unsent.ToHashSet();
+        _secret = [.. secret];
         _unsent = [.. _left.Entries.Where(one => unsent.Contains(one.Name))];
         var isDone = end.Cause == AttemptEndCause.Completed;
         List<string> failures = isDone ? [.. _files.Missing, .. upload.Lost] : upload.Lost;
@@ -94,15 +94,13 @@ internal sealed class Outputs(
         };
     }
 
-    /// <summary>Lets what the region has not taken stay on this machine. Says where; null: nothing.</summary>
+    /// <summary>Leaves what the region lacks to <see cref="WorkingFiles"/>. Says so, if it was meant to go.</summary>
     /// <param name="withCheckpoint">The region lacks the last state of the checkpoint folder too.</param>
     public string? SetAside(bool withCheckpoint)
     {
         if (withCheckpoint) AddCheckpoint();
-        var names = _unsent.Select(one => one.Name);
-        return _unsent.Count > 0 && UnsentOutputs.SetAside(stateFolder, folder, names) is { } at
-            ? $"outputs that were not sent stay on {node} for {UnsentOutputs.Days} days, in {at}"
-            : null;
+        folder.Unsent = [.. _unsent.Select(one => one.Name).Union(_secret)];
+        return _unsent.Count > 0 ? $"{node} keeps the outputs that were not sent as working files" : null;
     }
 
     private void AddCheckpoint()

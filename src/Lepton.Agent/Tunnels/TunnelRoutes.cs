@@ -1,12 +1,15 @@
+using Lepton.Agent.Holding;
 using Lepton.Agent.Serving;
 using Lepton.Agent.Sessions;
+using Lepton.Contracts;
 using Lepton.Links;
 using Microsoft.AspNetCore.Http;
 
 namespace Lepton.Agent.Tunnels;
 
 /// <summary>Dispatches the requests that silos send through tunnels. The silo has authorised each of them.</summary>
-internal sealed class TunnelRoutes(LocalReplicas replicas, Func<string, AttemptSessions?> sessionsOf)
+internal sealed class TunnelRoutes(
+    LocalReplicas replicas, Func<string, AttemptSessions?> sessionsOf, HeldFiles? held = null)
 {
     private readonly ReplicaForwarder _forwarder = new(replicas);
 
@@ -20,6 +23,11 @@ internal sealed class TunnelRoutes(LocalReplicas replicas, Func<string, AttemptS
         }
 
         if (context.Request.Path == ReplicaProtocol.ReadyPath) return replicas.TellReady(context);
+        if (held is not null && context.Request.Path.StartsWithSegments(HeldAsk.TunnelPath, out var hash))
+        {
+            return HeldRoute.Serve(context, held, $"{hash}".TrimStart('/'));
+        }
+
         context.Response.StatusCode = StatusCodes.Status404NotFound;
         return Task.CompletedTask;
     }

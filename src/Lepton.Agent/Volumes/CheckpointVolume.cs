@@ -54,7 +54,7 @@ internal sealed class CheckpointVolume(Volume volume, RunSpec run)
 
         WholeFile.Write(record, FormattableString.Invariant($"{attempt} {name}\n"));
         FileRights.MakePrivate(record);
-        foreach (var old in Directory.GetDirectories(GangFolder)) new ConfinedFolder(old).TryDelete();
+        foreach (var old in Directory.GetDirectories(GangFolder)) Deletions.TryDelete(new(old), WhyDeleted.Replaced);
         Make(StartFolder, FileRights.OwnerOnly);
         Make(Path.Combine(GangFolder, name), FileRights.OwnerOnly);
         return name;
@@ -64,8 +64,8 @@ internal sealed class CheckpointVolume(Volume volume, RunSpec run)
     /// <param name="isLast">The gang will not start again.</param>
     public void End(string? name, bool isLast)
     {
-        if (name is not null) new ConfinedFolder(Path.Combine(GangFolder, name)).TryDelete();
-        new ConfinedFolder(isLast ? GangFolder : StartFolder).TryDelete();
+        if (name is not null) Deletions.TryDelete(new(Path.Combine(GangFolder, name)), WhyDeleted.Uploaded);
+        Deletions.TryDelete(new(isLast ? GangFolder : StartFolder), WhyDeleted.Uploaded);
     }
 
     /// <summary>Removes the folders of gangs that have lost a node, and did not start here again.</summary>
@@ -76,7 +76,7 @@ internal sealed class CheckpointVolume(Volume volume, RunSpec run)
         foreach (var gang in new DirectoryInfo(Root).GetDirectories().Where(one => one.LastWriteTimeUtc < before))
         {
             if (gang.GetDirectories().Any(inner => inner.LastWriteTimeUtc >= before)) continue;
-            new ConfinedFolder(gang.FullName).TryDelete();
+            Deletions.TryDelete(new(gang.FullName), WhyDeleted.Replaced);
         }
     }
 

@@ -31,6 +31,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         data.AddInputs();
         data.AddMaps();
         data.AddGangs();
+        data.AddHeldFiles();
         data.AddUploads();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
@@ -133,6 +134,34 @@ internal sealed partial class DataOperations(OpenApiDocument document)
             HttpMethod.Post, $"/data/gangs/{Attempt}", "ReportGangFolder", "Report a gang member's checkpoint folder");
         report.RequestBody = Body(Json, ObjectOf(("firstNode", Text), ("changes?", changes), ("uploaded?", Text)));
         Answer(report, 200, "What the other members have removed and renamed.", Json, changes);
+    }
+
+    private void AddHeldFiles()
+    {
+        var any = new OpenApiSchema { Type = JsonSchemaType.Object };
+        var ask = Add(HttpMethod.Post, "/data/held", "AskAboutHeldFiles", "Move a node's working files to the store");
+        ask.Description = "It asks for space, tells a task where its files lie, or asks which jobs were deleted.";
+        ask.RequestBody = Body(Json, ObjectOf(
+            ("node", Text), ("upload?", any), ("attempt?", any), ("files?", ListOf(any)), ("jobs?", ListOf(any))));
+        var answer = ObjectOf(("refusal?", Text), ("deleted", ListOf(any)));
+        Answer(ask, 200, "Why the files must stay, and the deleted jobs.", Json, answer);
+
+        const string File = "/data/held/{node}/{sha256}";
+        var head = Add(HttpMethod.Head, File, "FindHeldFile", "Ask where a working file lies");
+        Answer(head, 200, "The node has the file.");
+        var get = Add(HttpMethod.Get, File, "ReadHeldFile", "Download a working file from its node");
+        Answer(get, 200, "The content.", Binary, Bytes);
+        Answer(get, 206, "The requested range.", Binary, Bytes);
+        foreach (var operation in new[] { head, get })
+        {
+            Answer(operation, 204, "The store has the file.");
+            Query(operation, "job", Text, "The job that has left the file.");
+            Query(operation, "index", Integer, "The index of its task.");
+            Query(operation, "attempt", Integer, "The number of its attempt.");
+            Query(operation, "size", LongInteger, "Its size in bytes.");
+            Query(operation, "unproven", Flag, "The store counts only if the node has uploaded the file.");
+            Query(operation, "storeOnly", Flag, "The node is not asked.");
+        }
     }
 
     private void AddMaps()

@@ -68,10 +68,18 @@ internal static class FleetEndpoints
                 Results.Json(await l.GetRepairAsync($"{region}/{name}", c), LeptonJson.Default.NodeRepairRun))
             .WithName("GetRepair").WithTags("fleet").WithSummary("The newest repair of a node, and how its command ended").Takes()
             .Produces<NodeRepairRun>().Fails(404);
-        api.MapDelete("/nodes/{region}/{name}", async (string region, string name, ILepton l, CancellationToken c) =>
-                Results.Json(await l.RemoveNodeAsync($"{region}/{name}", c), LeptonJson.Default.NodeRemoved))
+        api.MapDelete(
+                "/nodes/{region}/{name}",
+                async (string region, string name, ILepton l, CancellationToken c, bool force = false) => Results.Json(
+                    await (force
+                        ? l.ForceRemoveNodeAsync($"{region}/{name}", c)
+                        : l.RemoveNodeAsync($"{region}/{name}", c)),
+                    LeptonJson.Default.NodeRemoved))
             .WithName("RemoveNode").WithTags("fleet").WithSummary("Remove a node and revoke its certificate")
-            .WithDescription("Its agent is cut off at once. What it runs ends with its lease and continues elsewhere.").Takes()
+            .WithDescription(
+                "Its agent is cut off at once. What it runs ends with its lease and continues elsewhere. "
+                + "It is refused while working files exist only there; force=true gives them up.")
+            .Takes("force")
             .Produces<NodeRemoved>().Fails(404, 409, 415);
         api.MapDelete("/regions/{region}", async (string region, ILepton l, CancellationToken c, bool force = false) =>
                 Results.Json(

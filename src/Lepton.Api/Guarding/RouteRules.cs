@@ -186,6 +186,8 @@ internal static class RouteRules
         POST    data/gangs/{job}/{index:int}/{attempt:int}          machine
         POST    data/maps/{job}/{index:int}/{attempt:int}           machine
         GET     data/maps/{job}/{index:int}/{attempt:int}/results/{step} machine
+        POST    data/held                                           machine
+        GET     data/held/{node}/{sha256}                           machine
         GET     data/claims                                         machine
         POST    data/claims                                         machine
         POST    data/deleted                                        machine

@@ -45,6 +45,14 @@ internal static class DownloadCommand
     {
         context.InDoubt = ("the download is not complete.", "Run the same command again to resume.");
         var choice = await OutputChoice.Of(context, asked.Id, asked.Tasks, asked.Patterns);
+
+        // The node of an interrupted attempt computes its checksums after the end.
+        while (choice.Files.Any(one => one.File is { Sha256: "", Lost: null, StaysBecause: null }))
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), context.Time, context.Cancel);
+            choice = await OutputChoice.Of(context, asked.Id, asked.Tasks, asked.Patterns);
+        }
+
         WorkingFileWords.WarnOfLeft(context, choice.Tasks);
         if (choice.Files.Count == 0)
         {

@@ -168,14 +168,17 @@ internal static class MachineCommands
     public static Command Remove(Runner runner)
     {
         var name = new Argument<string>("name") { Description = "The node as region/name, or its name alone.", HelpName = "NAME" };
+        var force = new Option<bool>("--force") { Description = "Discard the working files that exist only there." };
         var command = new Command(
             "remove",
             "Revoke the certificate of a node that has joined: "
-            + "its agent is cut off, and its tasks continue elsewhere.") { name };
+            + "its agent is cut off, and its tasks continue elsewhere.") { name, force };
         runner.Bind(command, async (parsed, context) =>
         {
             var node = await context.NodeOf(parsed.GetRequiredValue(name));
-            var removed = await context.Lepton.RemoveNodeAsync(node, context.Cancel);
+            var removed = await (parsed.GetValue(force)
+                ? context.Lepton.ForceRemoveNodeAsync(node, context.Cancel)
+                : context.Lepton.RemoveNodeAsync(node, context.Cancel));
             context.Print.Data(removed, LeptonJson.Default.NodeRemoved, r => [r.Id], r => context.Print.Line($"{r.Id} removed"));
             return ExitCodes.Done;
         });

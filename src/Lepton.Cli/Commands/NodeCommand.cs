@@ -74,6 +74,11 @@ internal static class NodeCommand
                 context.Print.Note($"To cancel the drain: lepton node resume {held.Id}");
             }
 
+            if (action == NodeAction.Drain && held.OnlyCopies is { } files)
+            {
+                context.Print.Warn($"{files} Keep the machine until this warning is gone.");
+            }
+
             if (held.Deadline is { } until)
             {
                 context.Print.Note($"Tasks that are not preemptible may run until {until.ToUniversalTime():u}.");

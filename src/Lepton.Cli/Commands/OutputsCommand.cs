@@ -23,6 +23,7 @@ internal static class OutputsCommand
                 _ => choice.Files.Select(f => f.InJob),
                 _ => Show(context, choice));
             WorkingFileWords.WarnOfLeft(context, choice.Tasks);
+            WorkingFileWords.NoteLeftOut(context, choice.Tasks);
             if (choice.Files.Count == 0)
             {
                 var (says, hint) = choice.WhyNothing(names);
@@ -46,16 +47,19 @@ internal static class OutputsCommand
     {
         if (choice.Files.Count == 0) return;
         var hasNames = choice.Files[0].TaskName is not null;
-        var grid = new Grid([.. hasNames ? ["TASK", "INDEX"] : (string[])["TASK"], "NAME", "SIZE", "REGION", "KIND"]);
+        string[] first = hasNames ? ["TASK", "INDEX"] : ["TASK"];
+        var grid = new Grid([.. first, "NAME", "SIZE", "REGION", "KIND", "PLACE"]);
         foreach (var f in choice.Files)
         {
             string?[] task = hasNames ? [f.TaskName, f.Index] : [f.Index];
             var kind = f.IsWorkingFile ? "working file" : "output";
             var name = f.File.Link is { } to ? $"{f.File.Name} -> {to}"
                 : f.File.Name + (f.File.Folder == true ? "/" : "");
-            grid.Add([.. task, name, Words.Bytes(f.File.SizeBytes), f.File.Region, kind]);
+            var place = f.File.Node is not { } node ? "store" : f.File.Lost == true ? $"lost with {node}" : node;
+            grid.Add([.. task, name, Words.Bytes(f.File.SizeBytes), f.File.Region, kind, place]);
         }
 
+        if (choice.Files.All(file => file.File.Node is null)) grid = grid.Without("PLACE");
         context.Print.Table(choice.Files.Any(file => file.IsWorkingFile) ? grid : grid.Without("KIND"));
     }
 }

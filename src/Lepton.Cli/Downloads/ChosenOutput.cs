@@ -38,5 +38,7 @@ internal sealed record ChosenOutput(string Task, int? Number, TaskArtifact File)
         {
             NameInJob = TaskName,
             WorkingFile = IsWorkingFile ? true : null,
+            Node = File.Node,
+            Lost = File.Lost,
         };
 }

@@ -20,6 +20,10 @@ internal sealed record OutputLine(
     public string? NameInJob { get; init; }
 
     public bool? WorkingFile { get; init; }
+
+    public string? Node { get; init; }
+
+    public bool? Lost { get; init; }
 }
 
 /// <summary>What <c>convert</c> writes. The notes that change the outcome come first.</summary>

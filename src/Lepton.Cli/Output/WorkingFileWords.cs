@@ -11,7 +11,7 @@ internal static class WorkingFileWords
     /// <summary>"2 working files, 1.9 MiB: model.pt, loss.png". Returns null if there are none.</summary>
     public static string? Kept(IReadOnlyList<TaskSummary> tasks)
     {
-        var files = tasks.SelectMany(task => task.WorkingFiles ?? []).ToList();
+        var files = tasks.SelectMany(task => task.WorkingFiles ?? []).Where(file => file.Lost != true).ToList();
         if (files.Count == 0) return null;
         var names = files.OrderByDescending(file => file.SizeBytes).Select(file => file.Name).Distinct().ToList();
         return $"{Words.Count(files.Count, "working file")}, {Words.Bytes(files.Sum(file => file.SizeBytes))}: "
@@ -25,17 +25,33 @@ internal static class WorkingFileWords
         {
             var whose = tasks.Count == 1 ? "" : $" of {task.NameInJob ?? $"task {task.Id.Split('/')[^1]}"}";
             var reasons = task.WorkingFilesNote!.Replace("; ", "\n  ", StringComparison.Ordinal);
-            context.Print.Warn($"working files{whose} were not uploaded:\n  {reasons}");
+            context.Print.Warn($"working files{whose} cannot be downloaded:\n  {reasons}");
         }
 
         if (noted.Count > TasksShown) context.Print.Warn($"{noted.Count} tasks have such files");
-        if (noted.Count > 0) context.Print.Note("To keep such files, name them in `outputs`.");
     }
 
     public static void Show(CommandContext context, IReadOnlyList<TaskSummary> tasks, string whose = "")
     {
         if (Kept(tasks) is { } kept) context.Print.Line(whose + kept);
+        var held = tasks.SelectMany(task => task.WorkingFiles ?? []).Where(f => f is { Node: not null, Lost: null });
+        var nodes = held.GroupBy(file => file.Node).ToList();
+        foreach (var files in nodes.Take(TasksShown))
+        {
+            var state = files.First().StaysBecause is { } why ? $"as {why}" : "on the way to the store";
+            context.Print.Line($"  {Words.Bytes(files.Sum(file => file.SizeBytes))} on {files.Key}, {state}");
+        }
+
+        if (nodes.Count > TasksShown) context.Print.Line($"  and on {nodes.Count - TasksShown} more nodes");
         WarnOfLeft(context, tasks);
+    }
+
+    public static void NoteLeftOut(CommandContext context, IReadOnlyList<TaskSummary> tasks)
+    {
+        foreach (var names in tasks.Select(t => t.WorkingFilesLeftOut).OfType<string>().Distinct().Take(TasksShown))
+        {
+            context.Print.Note($"left out, {names}");
+        }
     }
 
     public static async Task Show(CommandContext context, JobDetail job)

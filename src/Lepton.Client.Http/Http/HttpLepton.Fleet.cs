@@ -190,6 +190,11 @@ public sealed partial class HttpLepton
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         Read(() => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/nodes/{Query.Segments(id)}"), LeptonJson.Default.NodeRemoved, cancel);
 
+    public Task<NodeRemoved> ForceRemoveNodeAsync(string id, CancellationToken cancel = default) => Read(
+        () => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/nodes/{Query.Segments(id)}?force=true"),
+        LeptonJson.Default.NodeRemoved,
+        cancel);
+
     public Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default) => Read(
         () => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/clusters/{Uri.EscapeDataString(name)}"),
         LeptonJson.Default.ClusterRemoved,

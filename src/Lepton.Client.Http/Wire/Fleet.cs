@@ -287,6 +287,9 @@ public sealed record NodeHeld
     /// <summary>Joining, Ready, Suspect, Cordoned, Draining, Lost.</summary>
     public required string State { get; init; }
 
+    /// <summary>Says which working files exist only on its disk; null: none do.</summary>
+    public string? OnlyCopies { get; init; }
+
     /// <summary>Attempts that still hold something of it.</summary>
     public required int Attempts { get; init; }
 

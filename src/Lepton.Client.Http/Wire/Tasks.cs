@@ -92,8 +92,11 @@ public record TaskSummary
     /// </summary>
     public ImmutableArray<TaskArtifact>? WorkingFiles { get; init; }
 
-    /// <summary>Names the files of its working folder that were not uploaded, and says why. Absent: none.</summary>
+    /// <summary>Names the working files that cannot be downloaded, and says why. Absent: none.</summary>
     public string? WorkingFilesNote { get; init; }
+
+    /// <summary>Names what its working files leave out, such as environments and caches. Absent: nothing.</summary>
+    public string? WorkingFilesLeftOut { get; init; }
 
     /// <summary>Present: its region does not answer, and this was known of it then.</summary>
     public DateTimeOffset? LastHeardAt { get; init; }
@@ -245,6 +248,16 @@ public sealed record TaskArtifact
 
     public required string Region { get; init; }
 
+    /// <summary>The node that holds a working file, as <c>region/name</c>. Absent: it is in the store.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Why it does not move from its node to the store now. Absent: it does.</summary>
+    public string? StaysBecause { get; init; }
+
+    /// <summary>True if it was lost with its node; else absent.</summary>
+    public bool? Lost { get; init; }
+
+    /// <summary>It is empty until the node of an interrupted attempt has read the file.</summary>
     public required string Sha256 { get; init; }
 
     /// <summary>True if the file had the execute permission; else absent.</summary>

@@ -17,13 +17,22 @@ internal static class WorkingFileList
 
     /// <summary>Those of all attempts, newest first. A later attempt starts without the files of the earlier.</summary>
     public static ImmutableArray<ArtifactRef> Of(TaskRow? row) =>
-        [.. (row?.Attempts ?? []).OrEmpty().Reverse().SelectMany(attempt => attempt.End?.WorkingFiles ?? [])];
+    [
+        .. (row?.Attempts ?? []).OrEmpty().Reverse().SelectMany(attempt => attempt.End?.WorkingFiles ?? []),
+        .. (row?.EarlierWorkingFiles ?? []).OrEmpty(),
+    ];
 
-    /// <summary>The newest note about working files that were not uploaded.</summary>
-    public static string? NoteOf(TaskRow? row) =>
-        row?.Attempts.OrEmpty().LastOrDefault(attempt => attempt.End?.WorkingFilesNote is not null) is not { } last
-            ? null
-            : (last.Number == row.Attempt ? "" : $"attempt {last.Number}: ") + last.End!.WorkingFilesNote;
+    /// <summary>The newest note about working files that cannot be downloaded.</summary>
+    public static string? NoteOf(TaskRow? row) => Noted(row) is not { } last
+        ? null
+        : (last.Number == row!.Attempt ? "" : $"attempt {last.Number}: ") + last.End!.WorkingFilesNote;
+
+    /// <summary>The node with the files that <see cref="NoteOf"/> names.</summary>
+    public static HeldPlace? WithheldOf(TaskRow? row) => Noted(row)?.End!.Withheld;
+
+    /// <summary>A file of a list lies where its list says.</summary>
+    public static ArtifactRef InList(ArtifactRef file, ArtifactRef list) =>
+        list.Held is null ? file : file with { Held = list.Held };
 
     /// <summary>The newest file of each name, under the names by which they are downloaded.</summary>
     public static ImmutableArray<ArtifactRef> Beside(
@@ -48,4 +57,7 @@ internal static class WorkingFileList
     /// <summary>The name in the working folder of a file that <see cref="Beside"/> has named.</summary>
     public static string OwnName(string name) =>
         name.StartsWith(Apart, StringComparison.Ordinal) ? name[Apart.Length..] : name;
+
+    private static AttemptRecord? Noted(TaskRow? row) =>
+        row?.Attempts.OrEmpty().LastOrDefault(attempt => attempt.End?.WorkingFilesNote is not null);
 }

@@ -13,10 +13,18 @@ internal sealed class RangeClient(HttpMessageInvoker http, TimeSpan stallLimit, 
     /// <summary>The pause before the next try, by the number of pauses since the last progress.</summary>
     public Func<int, TimeSpan> Pause { get; init; } = _ => TimeSpan.Zero;
 
+    /// <summary>The only version of HTTP that the server speaks; null: each request says.</summary>
+    public Version? Version { get; init; }
+
     /// <summary>Returns when the headers have arrived.</summary>
     /// <exception cref="BrokenTransferException">The server cannot be reached, or stays silent.</exception>
     public async Task<RangeResponse> Send(HttpRequestMessage request, CancellationToken cancel)
     {
+        if (Version is { } only)
+        {
+            (request.Version, request.VersionPolicy) = (only, HttpVersionPolicy.RequestVersionExact);
+        }
+
         var stall = new StallTimer(stallLimit, time);
         try
         {

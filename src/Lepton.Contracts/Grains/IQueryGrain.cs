@@ -98,6 +98,10 @@ public sealed record TaskItem(
 
     [Id(1301)] internal string? WorkingFilesNote { get; init; }
 
+    [Id(2220)] internal string? WorkingFilesLeftOut { get; init; }
+
+    [Id(2221)] internal HeldPlace? Withheld { get; init; }
+
     [Id(310)] internal ProgressView? Progress { get; init; }
 
     [Id(720)] internal Residency? Residency { get; init; }

@@ -372,6 +372,9 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RemoveNodeAsync(id, cancel), cancel);
 
+    public Task<NodeRemoved> ForceRemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ForceRemoveNodeAsync(id, cancel), cancel);
+
     public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
         AskApi(lepton => lepton.ListHoldingsAsync(cancel), cancel);
 

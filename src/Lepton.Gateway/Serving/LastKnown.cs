@@ -92,6 +92,7 @@ internal sealed class LastKnown(Caller caller, RegionDirectory directory, Lazy<P
             Artifacts = known.Artifacts,
             WorkingFiles = known.WorkingFiles,
             WorkingFilesNote = known.WorkingFilesNote,
+            WorkingFilesLeftOut = known.WorkingFilesLeftOut,
             LastHeardAt = known.LastHeardAt,
             Index = task.Index,
             Owner = last.Region,

@@ -28,6 +28,7 @@ internal static class ResidencyViews
         {
             Message = task.Residency.Shown(self, task.Message),
             WorkingFilesNote = task.Residency.Shown(self, task.WorkingFilesNote),
+            WorkingFilesLeftOut = task.Residency.Shown(self, task.WorkingFilesLeftOut),
             Evidence = task.Reason == QuotesFailure ? task.Residency.Shown(self, task.Evidence) : task.Evidence,
             Metrics = [],
             NonFiniteMetrics = null,

@@ -19,11 +19,13 @@ internal sealed class TaskReader(MachineAsker asker, Func<ArtifactRef, Cancellat
             overlay = overlay with { Devices = overlay.Devices ?? elsewhere.GetValueOrDefault(task) };
         }
 
-        var stored = (await record)?.Row.Without(job.Deletions);
-        var row = await new FullOutputs(openArtifact) { IsUnlimited = true }.Of(stored, cancel);
+        var row = await new HeldPlaces(asker).Of((await record)?.Row.Without(job.Deletions), cancel);
+        row = await new FullOutputs(openArtifact) { IsUnlimited = true }.Of(row, cancel);
         var elastic = ElasticMap.Of(job.Spec.GroupOf(task.Index), job.EndedAt is null ? seen?.Sizes ?? [] : []);
         return WireMap.Of(task, job, row, overlay) with { Elastic = elastic };
     }
+
+    public HeldPlaces NewPlaces() => new(asker);
 
     /// <summary>Asks other regions what their devices do for these tasks. The owner does not know it.</summary>
     public async Task<Dictionary<TaskId, DeviceWork>> DevicesElsewhere(

@@ -76,10 +76,11 @@ internal sealed class EndsTopic(
     private async Task<TaskEnds> Answer(JobDescription job, EndsPage page, EndsFilter filter, CancellationToken cancel)
     {
         var outputs = new FullOutputs(settings.Artifacts);
+        var places = new HeldPlaces(asker);
         var (items, inline) = (new List<TaskDetail>(), new List<ArtifactRef>());
         foreach (var (index, stored) in page.Tasks)
         {
-            var row = await outputs.Of(stored, cancel);
+            var row = await outputs.Of(await places.Of(stored, cancel), cancel);
             items.Add(caller.Shows(WireMap.Of(new TaskId(job.Job, index), job, row, null), ForeignTasks.Hide));
             if (!job.Spec.GroupOf(index).Publishes(index, job.Accepted)) continue;
             inline.AddRange((row?.Current?.End?.Artifacts ?? []).Where(output => filter.Inline.Contains(output.Name)));

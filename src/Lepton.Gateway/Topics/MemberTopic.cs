@@ -42,7 +42,7 @@ internal sealed class MemberTopic(
         return made with { InstallCommand = await registrar.InstallCommand(made.Invitation) };
     }
 
-    public async Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel)
+    public async Task<NodeRemoved> RemoveNodeAsync(string id, bool isForced, CancellationToken cancel)
     {
         var node = RegionLookup.ParseNode(id);
         RequireOwn(node.Region.Value, "removes");
@@ -64,6 +64,14 @@ internal sealed class MemberTopic(
                     ProblemCodes.Conflict,
                     $"{node} runs on the machine of its region and has no certificate to revoke.",
                     "Stop its agent, and remove it when it is lost.");
+        }
+
+        if (!isForced && row?.OnlyCopies is { } why)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"{node} was not removed. {why}",
+                $"Drain it and try again later. To discard the files: lepton node remove {node} --force");
         }
 
         if (row is not null) await nodeTopic.Hold(node, NodeHold.Removed, null, cancel);

@@ -83,6 +83,7 @@ internal sealed class NodeTopic(
             Hold = row.Hold.ToString(),
             State = row.Phase.ToString(),
             Attempts = row.Grants.Length,
+            OnlyCopies = row.OnlyCopies,
             Reason = at is null ? row.HoldReason : reason,
             Deadline = at is null ? row.DrainDeadline : at + deadline,
             DrainsAt = row.ScheduledDrain?.At,

@@ -43,7 +43,8 @@ internal sealed class OutputTopic(
             return new OutputContent(output.Sha256, output.SizeBytes, content);
         }
         catch (FileNotFoundException e)
-            when (output?.SizeBytes >= UploadParts.DirectFrom && row?.Publication is { Failure: null } published)
+            when (output is { Held: null, SizeBytes: >= UploadParts.DirectFrom }
+                && row?.Publication is { Failure: null } published)
         {
             throw LeptonException.Of(
                 ProblemCodes.NotFound,
@@ -56,6 +57,15 @@ internal sealed class OutputTopic(
         {
             throw DeletionMap.Explain(job, DeletedPart.Files, region, $"The output '{name}' of {taskId} was")
                 ?? LeptonException.Of(ProblemCodes.NotFound, e.Message, inner: e);
+        }
+        catch (StoreUnavailableException e) when (output?.Held is { } place)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.RegionUnreachable,
+                $"The working file '{name}' of {taskId} is on node {place.Node}. {e.Message}",
+                "Ask again later; the node keeps the file.",
+                retryAfter: TimeSpan.FromSeconds(2),
+                inner: e);
         }
         catch (StoreUnavailableException e)
         {
@@ -71,13 +81,17 @@ internal sealed class OutputTopic(
     private async Task<ArtifactRef?> FindWorkingFile(TaskRow? row, string name, CancellationToken cancel)
     {
         var own = WorkingFileList.OwnName(name);
-        foreach (var file in WorkingFileList.Of(row))
+        if (row is null) return null;
+        foreach (var file in await new HeldPlaces(asker).Of(row.Task, WorkingFileList.Of(row), cancel))
         {
-            if (file.Name == own) return file;
-            if (file.Listed > 0 && await outputIndex.Find([file], own, openContent!, cancel) is { } one) return one;
+            if (file.Name == own && file.Listed == 0) return file;
+            if (file.Listed > 0 && await outputIndex.Find([file], own, openContent!, cancel) is { } one)
+            {
+                return WorkingFileList.InList(one, file);
+            }
         }
 
-        return null;
+        return WorkingFileList.Of(row).FirstOrDefault(list => list.Name == own && list.Held is null);
     }
 
     private static LeptonException NoOutput(TaskDetail task, string name)

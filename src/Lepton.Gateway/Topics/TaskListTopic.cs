@@ -93,13 +93,16 @@ internal sealed class TaskListTopic(
         var items = new List<TaskSummary>(page.Items.Length);
         var running = page.Items.Where(t => t.Phase == TaskPhase.Running && t.Demand.NeedsDevices);
         var elsewhere = await reader.DevicesElsewhere(running.Select(t => (t.Task, t.Region)), cancel);
+        var places = reader.NewPlaces();
         foreach (var task in page.Items)
         {
+            var working = await places.Of(task.Task, task.WorkingFiles, cancel);
             var item = task with
             {
                 Devices = task.Devices ?? elsewhere.GetValueOrDefault(task.Task),
                 Artifacts = await outputs.Of(task.Artifacts, cancel),
-                WorkingFiles = await outputs.WorkingFiles(task.WorkingFiles, cancel),
+                WorkingFiles = await outputs.WorkingFiles(working, cancel),
+                Withheld = await places.Of(task.Withheld, cancel),
             };
             items.Add(caller.Shows(WireMap.Of(item), ForeignTasks.Hide));
         }

@@ -27,6 +27,10 @@ internal static class DiskReserve
 
     public static long ReserveOf(long totalBytes) => Math.Min(MostBytes, totalBytes / 20);
 
+    /// <summary>Working files leave a tenth of a disk free, at least 10 GiB, and half of a small one.</summary>
+    public static long KeptFromWorkingFiles(long totalBytes) =>
+        Math.Min(totalBytes / 2, Math.Max(totalBytes / 10, 10 * MostBytes));
+
     private static long ReserveOf(DriveInfo disk) => ReserveOf(disk.TotalSize);
 
     private static string? Shortage(DriveInfo disk, long bytes, int reserves)

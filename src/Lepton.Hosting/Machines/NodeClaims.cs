@@ -38,6 +38,20 @@ internal sealed partial class NodeClaims(
         return judged is null ? beat : beat with { Attempts = judged.ToImmutable() };
     }
 
+    /// <summary>Whether the node has uploaded those of the files that it does not say to hold.</summary>
+    public ValueTask<bool> AreTrue(WorkingFilesMoved moved, CancellationToken cancel) =>
+        moved.Files.Where(file => file.Held is null).ToAsyncEnumerable().AllAsync(
+            (file, stop) => IsTrue(moved.Node, moved.Attempt, $"{file.Region}/{file.Sha256}", file.Listed > 0, stop),
+            cancel);
+
+    /// <summary>A node may name any hash for a file that it holds, because the file is read from that node.</summary>
+    public static ImmutableArray<ArtifactRef> Doubted(ImmutableArray<ArtifactRef> files, NodeId node, AttemptId of) =>
+    [
+        .. files.Select(file => file.Held is { } place
+            ? file with { Held = place with { Node = node, Attempt = of, IsUnproven = true } }
+            : file),
+    ];
+
     public void Dispose() => _true.Dispose();
 
     private async ValueTask<AgentAttempt> Judge(NodeId node, AgentAttempt said, CancellationToken cancel)
@@ -62,7 +76,18 @@ internal sealed partial class NodeClaims(
         }
 
         List<ArtifactRef>? foreign = null;
-        foreach (var output in end.AllFiles())
+        if (end.WorkingFiles is { } working && working.Any(file => file.Held is not null))
+        {
+            end = end with { WorkingFiles = Doubted(working, node, said.Attempt) };
+        }
+
+        // Outputs never lie on a node.
+        if (end.Artifacts.OrEmpty().Any(output => output.Held is not null))
+        {
+            end = end with { Artifacts = [.. end.Artifacts.Select(output => output with { Held = null })] };
+        }
+
+        foreach (var output in end.AllFiles().Where(file => file.Held is null))
         {
             if (await IsTrue(node, said.Attempt, $"{output.Region}/{output.Sha256}", output.Listed > 0, cancel)) continue;
             LogForeign(node, said.Attempt, output.Name);

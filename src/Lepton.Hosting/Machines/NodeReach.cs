@@ -71,8 +71,8 @@ internal sealed class NodeReach(
             if (named.StandingOf(sha256!) == ArtifactStanding.Live) return null;
         }
 
-        // An attempt that completed while its node was lost still uploads its outputs.
-        if (held.IsEmpty && row is not { Expired.IsDefaultOrEmpty: false })
+        // An attempt that completed while its node was lost still uploads its outputs, and working files come later.
+        if (held.IsEmpty && row is not ({ Expired.IsDefaultOrEmpty: false } or { Held.Attempts: > 0 }))
         {
             return $"Nothing runs on {node}, so it has no files to bring or to fetch.";
         }

@@ -13,6 +13,7 @@ internal static class BuddyFiles
         SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
         ChangeSchedule { Spec: { } spec } change => [.. Of(spec, change.Id.Owner)],
         AttemptEnded ended => Results(ended.End),
+        WorkingFilesMoved moved => Stored(moved.Files),
         ExchangeItems ask => [.. RangeResults.FilesOf(ask.Exchange.Finished)],
         _ => [],
     };
@@ -32,7 +33,8 @@ internal static class BuddyFiles
     {
         JobRow job => Of(job.Spec, job.Job.Owner).Concat(job.Spec.Earlier?.Checkpoints.Values.Select(Set) ?? []),
         ScheduleRow { Phase: not SchedulePhase.Removed } schedule => Of(schedule.Spec, schedule.Id.Owner),
-        TaskRow task => task.Attempts.OrEmpty().SelectMany(a => Results(a.End)).Concat(Copied(task)),
+        TaskRow task => task.Attempts.OrEmpty().SelectMany(a => Results(a.End)).Concat(Copied(task))
+            .Concat(Stored(task.EarlierWorkingFiles.OrEmpty())),
         RangeRow range => RangeResults.FilesOf(range.Results),
         SegmentRow segment => RangeResults.FilesOf(segment.Ranges),
         _ => [],
@@ -53,8 +55,12 @@ internal static class BuddyFiles
     /// <summary>The checkpoint folder at a success holds the final model.</summary>
     private static ImmutableArray<ArtifactRef> Results(AttemptEnd? end) =>
         end is { Cause: AttemptEndCause.Completed, CheckpointRef: { } last }
-            ? end.AllFiles().Add(Set(last))
-            : end?.AllFiles() ?? [];
+            ? Stored(end.AllFiles()).Add(Set(last))
+            : Stored(end?.AllFiles() ?? []);
+
+    /// <summary>Working files on a node are copied when they have reached the store.</summary>
+    private static ImmutableArray<ArtifactRef> Stored(ImmutableArray<ArtifactRef> files) =>
+        files.RemoveAll(static file => file.Held is not null);
 
     private static IEnumerable<ArtifactRef> Copied(TaskRow task) =>
         task.CopiedCheckpoints.OrEmpty().Select(set => Set(set.Reference));

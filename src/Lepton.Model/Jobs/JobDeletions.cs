@@ -57,6 +57,8 @@ internal static class JobDeletions
                        ? attempt
                        : attempt with { End = attempt.End with { WorkingFiles = null, WorkingFilesNote = null } },
             ],
+            EarlierWorkingFiles = task.EarlierWorkingFiles.OrEmpty()
+                .RemoveAll(file => deletions.Taking(DeletedPart.WorkingFiles, file.Region) is not null),
         };
 
     /// <summary>The bytes of a part that a row of the job stands for. Other jobs may share some of them.</summary>

@@ -158,6 +158,8 @@ public sealed record AgentBeat(
     [Id(110)] internal ClusterLoad? Cluster { get; init; }
 
     [Id(820)] internal ImmutableArray<PrefetchState> Prefetches { get; init; }
+
+    [Id(2220)] internal HeldTotals? Held { get; init; }
 }
 
 /// <summary>Work for the agent: start this attempt.</summary>

@@ -60,7 +60,7 @@ internal sealed record Growth(
 
 /// <summary>
 /// The pools to a node: never grant anything again, whichever agent comes. Replies <see cref="NodeRetired"/> once that
-/// is durable, or <see cref="Refused"/> (StillRunning).
+/// is durable, <see cref="NodeHoldsFiles"/>, or <see cref="Refused"/> (StillRunning).
 /// </summary>
 [GenerateSerializer, Immutable, Alias("RetireNode")]
 internal sealed record RetireNode([property: Id(0)] NodeId Node, [property: Id(1)] MachineEnd Why) : Message
@@ -83,3 +83,9 @@ internal sealed record RetireNode([property: Id(0)] NodeId Node, [property: Id(1
 /// <param name="IsSettled">Its agent's lease is over too, and the ledger has all its charges.</param>
 [GenerateSerializer, Immutable, Alias("NodeRetired")]
 internal sealed record NodeRetired([property: Id(0)] bool IsEmpty, [property: Id(1)] bool IsSettled) : Reply;
+
+/// <summary>A node's machine must stay, because it has the only copy of working files.</summary>
+/// <param name="IsRetired">False: the node takes work as before.</param>
+/// <param name="Why">Null while the files are moving to the store.</param>
+[GenerateSerializer, Immutable, Alias("NodeHoldsFiles")]
+internal sealed record NodeHoldsFiles([property: Id(0)] bool IsRetired, [property: Id(1)] string? Why) : Reply;

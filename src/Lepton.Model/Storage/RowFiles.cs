@@ -53,13 +53,17 @@ internal static class RowFiles
             .Union(CheckpointReads.UnreadSets(task)).Union(task.SetsNotResumed())
             .Union(inGang ? CheckpointStep.Of(task).Select(step => step.Reference) : [])
             .Union(task.CopiedCheckpoints.OrEmpty().Select(set => set.Reference));
-        return Of(task.Run).Concat(Sets(sets)).Concat(task.Attempts.OrEmpty().SelectMany(attempt => Of(attempt.End)));
+        return Of(task.Run).Concat(Sets(sets)).Concat(task.Attempts.OrEmpty().SelectMany(attempt => Of(attempt.End)))
+            .Concat(Working(task.EarlierWorkingFiles.OrEmpty()));
     }
 
     private static IEnumerable<RowFile> Of(AttemptEnd? end) => end is null
         ? []
-        : Plain(end.Artifacts.OrEmpty())
-            .Concat((end.WorkingFiles ?? []).Select(file => new RowFile(file, DeletedPart.WorkingFiles)));
+        : Plain(end.Artifacts.OrEmpty()).Concat(Working(end.WorkingFiles ?? []));
+
+    /// <summary>A file that its node has not read yet has no hash, and no store has it.</summary>
+    private static IEnumerable<RowFile> Working(IEnumerable<ArtifactRef> files) =>
+        files.Where(file => file.Sha256.Length > 0).Select(file => new RowFile(file, DeletedPart.WorkingFiles));
 
     private static IEnumerable<RowFile> Inputs(TaskTemplate task, IEnumerable<InputRef?> inputs, RegionId owner) =>
         Plain(

@@ -390,6 +390,21 @@ public sealed record NodeRow : Row
     /// <summary>The keys of inputs that were dropped, and that the agent still reports.</summary>
     [Id(1750)] internal ImmutableArray<string> DroppedInputs { get; init; }
 
+    /// <summary>The working files that only its disk has; null: its agent does not say.</summary>
+    [Id(2220)] internal HeldTotals? Held { get; init; }
+
+    /// <summary>A person has removed the node, or its machine is gone, so nobody waits for its files.</summary>
+    [Id(2221)] internal bool GivesUpFiles { get; init; }
+
+    /// <summary>Says why its machine must stay; null: it holds no working files.</summary>
+    internal string? OnlyCopies => Held is { Attempts: > 0 } held && !GivesUpFiles
+        ? $"{Node} holds the only copy of {Readable.Size(held.Bytes)} of working files of "
+            + $"{Counted.Of(held.Attempts, "attempt")}. "
+            + (Phase == NodePhase.Lost ? "Its agent does not answer."
+                : held.Why is { } why ? $"They cannot move to the store: {why.TrimEnd('.')}."
+                : "They are moving to the store.")
+        : null;
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {

@@ -219,6 +219,9 @@ public sealed record TaskRow : Row
     /// <summary>See <see cref="TaskSettled.IsPartial"/>.</summary>
     [Id(311)] internal bool IsPartialRun { get; init; }
 
+    /// <summary>The working files of the attempts that the record has dropped, newest first.</summary>
+    [Id(2220)] internal ImmutableArray<ArtifactRef> EarlierWorkingFiles { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 

@@ -52,6 +52,10 @@ public sealed record ArtifactRef(
     [property: Id(2)] string Sha256,
     [property: Id(3)] long SizeBytes)
 {
+    /// <summary>Where a working file lies that is not in the store. That of a list counts for all its files.</summary>
+    /// <remarks>The hash is empty until the node has read the file.</remarks>
+    [Id(2220), JsonInclude] internal HeldPlace? Held { get; init; }
+
     /// <summary>It is no output: it lists so many, of which the record names only the first; 0: an output.</summary>
     [Id(4)] public int Listed { get; init; }
 
@@ -264,8 +268,14 @@ public sealed record AttemptEnd(
     /// <remarks>Of many files, the record names the first ones and then the list of all.</remarks>
     [Id(1300), JsonInclude] internal ImmutableArray<ArtifactRef>? WorkingFiles { get; init; }
 
-    /// <summary>Names the files of its working folder that were not uploaded, and says why; null: none.</summary>
+    /// <summary>Names the files of its working folder that cannot be downloaded, and says why; null: none.</summary>
     [Id(1301), JsonInclude] internal string? WorkingFilesNote { get; init; }
+
+    /// <summary>Names what its working files leave out because it can be made again; null: nothing.</summary>
+    [Id(2220), JsonInclude] internal string? WorkingFilesLeftOut { get; init; }
+
+    /// <summary>The node that keeps the files which <see cref="WorkingFilesNote"/> names.</summary>
+    [Id(2221), JsonInclude] internal HeldPlace? Withheld { get; init; }
 
     /// <summary>Its outputs and working files.</summary>
     internal ImmutableArray<ArtifactRef> AllFiles() => Artifacts.OrEmpty().AddRange(WorkingFiles ?? []);

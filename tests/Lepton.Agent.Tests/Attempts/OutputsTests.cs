@@ -1,6 +1,6 @@
 using System.Text;
 using Lepton.Agent.Disks;
-using Lepton.Agent.Lifecycle;
+using Lepton.Agent.Holding;
 using Lepton.Agent.Tests.Disks;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Contracts;
@@ -206,7 +206,7 @@ public sealed class OutputsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Results_that_the_region_does_not_take_in_time_stay_on_the_node_for_a_week()
+    public async Task Results_that_the_region_does_not_take_in_time_reach_it_later_as_working_files()
     {
         var assignment = Assignment("echo m >../work/m; mkdir best; ln -s ../../work/m best/model.bin", "best");
         _bench.Data.Slow = true;
@@ -218,12 +218,12 @@ public sealed class OutputsTests : IAsyncDisposable
         _bench.Host.Forget(assignment.Attempt);
         await _bench.Host.Drained();
 
-        var aside = end.Message.Split("stay on us-east/n01 for 7 days, in ")[1];
-        UnsentOutputs.RemoveOld(_bench.Folder);
-        Assert.Equal("m\n", await File.ReadAllTextAsync(Path.Combine(aside, "best/model.bin")));
-        Directory.SetLastWriteTimeUtc(aside, DateTime.UtcNow.AddDays(-8));
-        UnsentOutputs.RemoveOld(_bench.Folder);
-        Assert.False(Directory.Exists(aside));
+        var held = Assert.Single(end.WorkingFiles!.Value);
+        Assert.Equal(("best/model.bin", "n01"), (held.Name, held.Held?.Node.Name));
+        _bench.Data.Slow = false;
+        await new HeldMover(_bench.Parts.Held, _bench.Data).Step(TestContext.Current.CancellationToken);
+        var stored = Assert.Single(_bench.Data.Recorded[assignment.Attempt]);
+        Assert.Equal("m\n"u8, _bench.Data.Artifacts[stored.Sha256]);
     }
 
     [Fact]

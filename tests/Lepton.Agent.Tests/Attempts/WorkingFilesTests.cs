@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Contracts;
-using Lepton.Linux;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Attempts;
@@ -57,46 +55,29 @@ public sealed class WorkingFilesTests : IAsyncDisposable
 
         Assert.Equal([".git/HEAD", ".key", "hf_cache/blob", "host", "plot.png"], Names(end));
         Assert.Equal("result.json", Assert.Single(end.Artifacts).Name);
-        Assert.StartsWith("can be made again: __pycache__/, conda/", end.WorkingFilesNote, StringComparison.Ordinal);
+        Assert.Null(end.WorkingFilesNote);
+        Assert.StartsWith("can be made again: __pycache__/, conda/", end.WorkingFilesLeftOut, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_task_without_a_share_keeps_and_says_nothing()
+    public async Task A_task_that_keeps_no_working_files_has_their_deletion_recorded()
     {
-        var end = await _bench.Run(Assignment("echo m >model.pt", share: null));
-
-        Assert.Equal((null, null), (end.WorkingFiles, end.WorkingFilesNote));
-    }
-
-    [Fact]
-    public async Task A_task_of_an_array_names_what_exceeds_its_share()
-    {
-        var end = await _bench.Run(Assignment("truncate -s 2M big.bin; echo 1 >score.txt", new(1, 5000)));
-
-        Assert.Equal(["score.txt"], Names(end));
-        Assert.Equal(
-            (AttemptEndCause.Completed, "beyond the task's limit of 2 files and 1 MiB: big.bin"),
-            (end.Cause, end.WorkingFilesNote));
-        Assert.False(Directory.Exists(Path.Combine(_bench.Folder, "unsent")));
-    }
-
-    [Theory]
-    [InlineData(25, false)]
-    [InlineData(0, true)]
-    public async Task What_a_lone_task_cannot_upload_stays_until_its_time_is_over_or_the_disk_fills(
-        int hours, bool isFull)
-    {
-        var assignment = Assignment("truncate -s 6G huge.bin", s_alone);
+        var assignment = Assignment("echo m >model.pt", share: null);
         var end = await _bench.Run(assignment);
         _bench.Host.Forget(assignment.Attempt);
         await _bench.Host.Drained();
 
-        var aside = end.WorkingFilesNote!.Split("stay on us-east/n01 for 24 hours, unless its disk fills, in ")[1];
-        UnsentOutputs.RemoveOld(_bench.Folder, _ => false);
-        Assert.Equal(6L << 30, new FileInfo(Path.Combine(aside, "huge.bin")).Length);
-        Directory.SetLastWriteTimeUtc(aside, DateTime.UtcNow.AddHours(-hours));
-        UnsentOutputs.RemoveOld(_bench.Folder, _ => isFull);
-        Assert.False(Directory.Exists(aside));
+        Assert.Equal((null, null), (end.WorkingFiles, end.WorkingFilesNote));
+        var record = Assert.Single(File.ReadLines(Path.Combine(_bench.Folder, Deletions.RecordName)));
+        Assert.EndsWith($" NotKept {_bench.TaskFolder(assignment.Attempt)}", record, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_task_of_a_large_array_keeps_all_its_files()
+    {
+        var end = await _bench.Run(Assignment("truncate -s 2M big.bin; touch a b c", new(1, 100_000)));
+
+        Assert.Equal(["a", "b", "big.bin", "c"], Names(end));
     }
 
     [Fact]
@@ -108,7 +89,7 @@ public sealed class WorkingFilesTests : IAsyncDisposable
         var end = await Run("echo key: $TOKEN >config.yaml; echo m >model.pt", t => t with { Secrets = secrets });
 
         Assert.Equal(["model.pt"], Names(end));
-        Assert.Equal("may hold a secret: config.yaml", end.WorkingFilesNote);
+        Assert.StartsWith("may hold a secret: config.yaml; left on ", end.WorkingFilesNote, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,7 +98,7 @@ public sealed class WorkingFilesTests : IAsyncDisposable
         var end = await Run("echo '-----BEGIN PRIVATE KEY-----' >tls.key; echo k >kaggle.json; echo m >model.pt");
 
         Assert.Equal(["model.pt"], Names(end));
-        Assert.Equal("may hold a secret: tls.key, kaggle.json", end.WorkingFilesNote);
+        Assert.StartsWith("may hold a secret: kaggle.json, tls.key; ", end.WorkingFilesNote, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -129,32 +110,6 @@ public sealed class WorkingFilesTests : IAsyncDisposable
         Assert.Equal((WorkingFileList.InRecordAtMost, WorkingFileList.Name), (Names(end).Length, list.Name));
         using var content = new MemoryStream(_bench.Data.Artifacts[list.Sha256]);
         Assert.Equal(100, (await OutputList.Read(content, TestContext.Current.CancellationToken)).Length);
-    }
-
-    [Fact]
-    public void A_dataset_does_not_displace_an_older_model()
-    {
-        List<LeftEntry> files =
-            [Of("model.pt", 50, 1), Of("huge", 500, 9), .. Enumerable.Range(2, 5).Select(i => Of($"data/{i}", 1, i))];
-
-        Assert.Equal(["model.pt", "data/6", "data/5"], WorkingFiles.Choose(files, (100, 3)).Select(file => file.Name));
-
-        static LeftEntry Of(string name, long size, long at) =>
-            new(name, new(FileKind.File, size, 0, 0, at, at));
-    }
-
-    [Theory]
-    [InlineData(1, 1, 0)]
-    [InlineData(3, 100_000, 0)]
-    [InlineData(2, 64, 64)]
-    [InlineData(1, 40, 4)]
-    public void The_tasks_of_a_job_stay_within_its_limit(int steps, int tasks, int gang)
-    {
-        var limits = Enumerable.Range(0, tasks)
-            .Select(i => new WorkingFileShare(steps, tasks).LimitOf(gang, i % Math.Max(1, gang) == 0)).ToList();
-
-        Assert.InRange(steps * limits.Sum(limit => limit.Bytes), 4.99 * (1L << 30), WorkingFileShare.BytesOfJob);
-        Assert.InRange(steps * limits.Sum(limit => limit.Files), 0, WorkingFileShare.FilesOfJob);
     }
 
     private static string[] Names(AttemptEnd end) => [.. (end.WorkingFiles ?? []).Select(file => file.Name)];

@@ -98,6 +98,26 @@ internal sealed class FakeRegionData : IRegionData
     public Task<SortedDictionary<string, string>> Secrets(AttemptId attempt, CancellationToken cancel) =>
         Task.FromResult(SecretValues);
 
+    /// <summary>Why the store has no space for working files; null: it has.</summary>
+    public string? NoSpace { get; set; }
+
+    /// <summary>Why tasks do not record their working files; null: they do.</summary>
+    public string? NoRecord { get; set; }
+
+    /// <summary>The working files that each attempt's task has last recorded.</summary>
+    public ConcurrentDictionary<AttemptId, ArtifactRef[]> Recorded { get; } = [];
+
+    public HashSet<JobId> DeletedJobs { get; } = [];
+
+    public Task<HeldAnswer> AskHeld(HeldAsk ask, CancellationToken cancel)
+    {
+        Check();
+        var refusal = ask.Upload is not null ? NoSpace : ask.Files is not null ? NoRecord : null;
+        if (refusal is null && ask is { Attempt: { } attempt, Files: { } files }) Recorded[attempt] = files;
+        var deleted = DeletedJobs.Intersect(ask.Jobs ?? []).Select(job => new DeletedJob(job, "deleted by ada"));
+        return Task.FromResult(new HeldAnswer { Refusal = refusal, Deleted = [.. deleted] });
+    }
+
     public Task<bool> Has(string sha256, Residency? residency, CancellationToken cancel)
     {
         Interlocked.Increment(ref _asked);

@@ -395,6 +395,9 @@ public sealed partial class FakeLepton : ILepton
         return region == "eu-west" ? Task.FromResult(new RegionRemoved { Region = region }) : throw Missing404("region", region);
     }
 
+    public Task<NodeRemoved> ForceRemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        RemoveNodeAsync(id, cancel);
+
     public Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
         RemoveRegionAsync(region, cancel);
 

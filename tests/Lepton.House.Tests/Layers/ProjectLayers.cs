@@ -16,7 +16,7 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
                 "Attempts",
                 "Disks", "Spot", "PowerOff", "Environments", "Gangs", "Metrics", "Caching", "Devices", "Teams",
                 "Transfers", "Maps", "Pods", "Repairs", "Volumes", "Checkpoints", "Health", "Containers", "Runners",
-                "Sessions", "Serving", "Stalls",
+                "Sessions", "Serving", "Stalls", "Holding",
                 "Options", "Services", "Cluster", "Tunnels", "Link",
                 "Lifecycle",
                 "AgentLoop.cs", "AgentParts.cs", "CheckpointWiring.cs", "AttemptWiring.cs", "AgentProcess.cs",

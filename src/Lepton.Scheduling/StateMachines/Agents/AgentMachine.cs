@@ -39,6 +39,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private readonly AgentPrefetches _prefetches = new();
     private ClusterLoad? _cluster;
     private NoticeTimes? _notice;
+    private HeldTotals? _files;
 
     /// <summary>True once a newer agent process of this machine was seen by the node: everything is killed, no beat is sent any more.</summary>
     public bool IsReplaced { get; private set; }
@@ -75,6 +76,9 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
 
     private bool IsLeaving => _leaveBy is not null;
 
+    /// <summary>Working files that are moving to the store delay the farewell, which ends a pool's machine.</summary>
+    private bool HasNothingLeft => _held.Count == 0 && _files is not { IsMoving: true };
+
     private DateTimeOffset BeatTimesOutAt => _sentAt + settings.BeatTimeout + _extraWait;
 
     private DateTimeOffset NextBeatAt => _tellStartBy is { } by ? Earlier(_nextBeatAt, by) : _nextBeatAt;
@@ -106,7 +110,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     {
         (_inFlight, _beatAsked, _again, _sentAt) = (true, false, false, now.At);
         _tellStartBy = null;
-        _lastBeatWasFarewell = IsLeaving && _held.Count == 0;
+        _lastBeatWasFarewell = IsLeaving && HasNothingLeft;
         var offered = _conditions.Restrict(_spec);
         bool? forNotice = IsLeaving ? _notice is not null : null;
         return new AgentBeat(
@@ -115,6 +119,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             Signals = _signals.Waiting,
             Loads = _loads,
             Prefetches = _prefetches.States,
+            Held = _files,
             Remembered = NewestEpoch(),
             Conditions = _conditions.All,
             StartsNothing = _conditions.StartsNothing || _cluster?.Closed is not null,
@@ -171,6 +176,13 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     internal void SetCondition(NodeConditionKind kind, string? message, Moment now, AgentEffects fx)
     {
         if (_conditions.Set(kind, message, now.At)) Hurry(fx);
+    }
+
+    /// <summary>The node hears of it no later than of the end of an attempt that has left the files.</summary>
+    internal void Holds(HeldTotals files, AgentEffects fx)
+    {
+        _files = files;
+        if (IsLeaving && HasNothingLeft && !_saidFarewell) Hurry(fx);
     }
 
     /// <summary>The agent keeps teams apart in this way from now on. The node hears of a change at once.</summary>
@@ -258,7 +270,8 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     {
         var longest = _leavesNow ? TimeSpan.Zero
             : _held.Values.Where(held => held.IsAlive).Select(held => held.Drain + held.Grace).DefaultIfEmpty().Max();
-        var uploads = _isShuttingDown && !_leavesNow && _held.Values.Any(held => held.End is null)
+        var hasFiles = _files is { IsMoving: true } || _held.Values.Any(held => held.End is null);
+        var uploads = _isShuttingDown && !_leavesNow && hasFiles
             ? AgentSettings.KeepAtShutdown
             : settings.KeepWhenLeaving;
         var leaveBy = now.At + longest + uploads + settings.TellWhenLeaving;
@@ -314,7 +327,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         CheckLease(now, fx);
         StartWhatMay(now, fx);
         if (_lastBeatWasFarewell && _held.Count == 0) _saidFarewell = true;
-        if (_again || (IsLeaving && _held.Count == 0 && !_saidFarewell)) Hurry(fx);
+        if (_again || (IsLeaving && HasNothingLeft && !_saidFarewell)) Hurry(fx);
     }
 
     /// <summary>Also of what an agent before this one was given.</summary>

@@ -33,6 +33,7 @@ public sealed partial class NodeMachine
             if (_row is { Hold: NodeHold.Removed, IsRetired: false })
             {
                 _row = _row with { Hold = NodeHold.None, HoldNumber = _row.HoldNumber + 1, HoldReason = null };
+                _row = _row with { GivesUpFiles = false };
             }
 
             effects.Save();
@@ -44,6 +45,14 @@ public sealed partial class NodeMachine
             _row = _row with { Spec = beat.Spec };
             _news.Respecified();
             effects.Save();
+        }
+
+        if (beat.Held != _row.Held)
+        {
+            // The figures change often, and can wait for the next write.
+            var (was, held) = (_row.Held, beat.Held);
+            if ((was?.Disk, was?.Attempts > 0) != (held?.Disk, held?.Attempts > 0)) effects.Save();
+            _row = _row with { Held = held };
         }
 
         if (beat.Remembered > _row.Epoch || (first && beat.Remembered > Epoch.None))
@@ -274,8 +283,8 @@ public sealed partial class NodeMachine
     private void SetPhase(AgentBeat beat, Moment now, Effects effects)
     {
         _startsNothing = beat.StartsNothing;
-        var phase = beat.Leaving ? _grants.Count == 0 && beat.Attempts.IsEmpty ? NodePhase.Lost : NodePhase.Draining
-            : HeardPhase();
+        var isEmpty = _grants.Count == 0 && beat.Attempts.IsEmpty && beat.Held is not { IsMoving: true };
+        var phase = beat.Leaving ? isEmpty ? NodePhase.Lost : NodePhase.Draining : HeardPhase();
         _leaving = beat.Leaving;
         if (phase == _row!.Phase) return;
         var isPassing = _row.Phase is NodePhase.Suspect or NodePhase.Ready && phase is NodePhase.Suspect or NodePhase.Ready;      // neither of the two is read after a restart

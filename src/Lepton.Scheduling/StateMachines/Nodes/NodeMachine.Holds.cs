@@ -13,6 +13,7 @@ public sealed partial class NodeMachine
         if (_row is null) return NeverHeardOf();
         if (_row.IsRetired)
         {
+            if (wish.Hold == NodeHold.Removed) GiveUpFiles(effects);
             return wish.Hold == NodeHold.Removed
                 ? Describe()
                 : new Refused(RefusalCode.Conflict, $"The pool of node {node} is giving its machine back.");
@@ -33,6 +34,7 @@ public sealed partial class NodeMachine
             if (isResumed || wish.Hold == NodeHold.Removed) _row = _row with { ScheduledDrain = null };
             _row = _row with { Hold = wish.Hold, HoldNumber = wish.Number, HoldReason = wish.Reason };
             _row = _row with { BeforeEvacuation = wish.BeforeEvacuation };
+            _row = _row with { GivesUpFiles = wish.Hold == NodeHold.Removed && _row.Held is not null };
             foreach (var live in _grants.Values) live.WaitsForSave = null;
             _row = _row with { DrainDeadline = wish.Hold == NodeHold.Draining ? now.At + wish.Deadline : null };
             if (wish.Hold == NodeHold.None && _row.Repair is { Step: RepairStep.Draining } repair) _row = _row with { Repair = repair with { Step = RepairStep.Declined } };
@@ -56,6 +58,12 @@ public sealed partial class NodeMachine
             return new Refused(RefusalCode.StillRunning, $"Node {node} has got work again.");
         }
 
+        if (order.Why is MachineEnd.Vanished or MachineEnd.Removed) GiveUpFiles(effects);
+
+        // An idle machine that has to stay may as well take work.
+        var mayWork = order.Why == MachineEnd.Idle && _row is { IsRetired: false, Phase: not NodePhase.Lost };
+        if (mayWork && HeldFiles() is { } stays) return stays;
+
         // The row keeps out an agent that joins only now.
         _row ??= new NodeRow { Node = node, Epoch = Epoch.None.Next(), Phase = NodePhase.Lost, ChangedAt = now.At };
         if (!_row.IsRetired)
@@ -75,7 +83,22 @@ public sealed partial class NodeMachine
         }
 
         var isEmpty = _grants.Count == 0;
+        if (isEmpty && HeldFiles() is { } waits) return waits;
+
+        // Files that are withheld from the store go with the machine.
+        if (isEmpty) GiveUpFiles(effects);
         return new NodeRetired(isEmpty, isEmpty && _row.Phase == NodePhase.Lost && _meter.IsSettled);
+    }
+
+    private NodeHoldsFiles? HeldFiles() => _row?.OnlyCopies is { } why
+        ? new(_row.IsRetired, _row is { Held.IsMoving: true, Phase: not NodePhase.Lost } ? null : why)
+        : null;
+
+    private void GiveUpFiles(Effects effects)
+    {
+        if (_row is not { Held: not null, GivesUpFiles: false }) return;
+        _row = _row with { GivesUpFiles = true };
+        effects.Save();
     }
 
     private void Drain(Moment now, Effects effects)

@@ -44,6 +44,7 @@ internal sealed class Listing(PoolBook book, Launching launching, Retiring retir
             if (why is null && machine.Since >= sure) continue;
             if (machine.Phase == MachinePhase.Launched) launching.Lose(machine, why, rules, now, effects);
             else if (machine.Phase == MachinePhase.Joined) retiring.GiveBackLost(machine, now);
+            else if (machine.Phase == MachinePhase.Draining) retiring.StopWaitingFor(machine, now);
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
     /// <summary>The gone machines whose nodes are empty, and whether their certificates were revoked since.</summary>
     private readonly Dictionary<string, bool> _isRevoked = new(StringComparer.Ordinal);
 
+    /// <summary>The machines that stay for their working files, and whether an event has said why.</summary>
+    private readonly Dictionary<string, bool> _staying = new(StringComparer.Ordinal);
+
     public void GiveBack(RentedMachine machine, MachineEnd why, Moment now)
     {
         if (machine.Phase <= MachinePhase.Joined) book.Move(machine with { End = why }, MachinePhase.Draining, now.At);
@@ -24,6 +27,12 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
     {
         if (machine.Phase <= MachinePhase.Joined) book.Record(machine.Offer, record => record.Reclaimed(now.At));
         GiveBack(machine, MachineEnd.Vanished, now);
+    }
+
+    /// <summary>The provider no longer lists a machine that is being given back. Its files are gone with it.</summary>
+    public void StopWaitingFor(RentedMachine machine, Moment now)
+    {
+        if (_staying.Remove(machine.Name)) book.Put(machine with { End = MachineEnd.Vanished }, now.At);
     }
 
     /// <summary>Ends all machines, whatever runs on them.</summary>
@@ -70,6 +79,7 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
         {
             if (now.At - machine.Since < rules.ListEvery * ListsRemembered) continue;
             book.Remove(machine.Name);
+            _staying.Remove(machine.Name);
 
             // A late message may have made the node's row anew.
             effects.Carry(NodeRow.KeyOf(new NodeId(region, machine.Name)), null);
@@ -126,8 +136,9 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
     {
         // An answer about a machine that was never launched has left no row to keep an agent out.
         if (order.Why != machine.End) return;
+        if (reply is NodeHoldsFiles holds) NoteStay(machine, holds.Why, order.Node, now, effects);
         if (machine.Phase == MachinePhase.Draining && order.IsOnlyIfEmpty
-            && reply is Refused { Code: RefusalCode.StillRunning })
+            && reply is Refused { Code: RefusalCode.StillRunning } or NodeHoldsFiles { IsRetired: false })
         {
             var used = machine with { End = MachineEnd.None, IdleSince = null, SpareSince = null };
             book.Move(used, MachinePhase.Joined, now.At);
@@ -143,6 +154,16 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
             _isRevoked.TryAdd(machine.Name, false);
             if (node.IsSettled && _isRevoked[machine.Name]) Forget(machine, now, effects);
         }
+    }
+
+    private void NoteStay(RentedMachine machine, string? why, NodeId node, Moment now, Effects effects)
+    {
+        var wasTold = _staying.GetValueOrDefault(machine.Name);
+        _staying[machine.Name] = why is not null;
+        if (why is null || wasTold) return;
+        var text = $"Pool {book.State.Name} keeps machine {machine.Name}, and pays for it. {why} "
+            + $"To discard them: lepton node remove {node} --force";
+        book.Tell("PoolMachineStays", EventLevel.Warning, text, now, effects);
     }
 
     private void Forget(RentedMachine machine, Moment now, Effects effects)

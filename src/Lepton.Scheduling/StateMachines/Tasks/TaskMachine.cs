@@ -92,6 +92,9 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case CheckDelegation check: OnCheckDelegation(check, call, effects); break;
             case StillWanted wanted: OnStillWanted(wanted, call, now, effects); break;
             case PublishOutputs publish: OnPublish(publish, call, effects); break;
+            case WorkingFilesMoved moved:
+                _row = MovedFiles.Take(_row, moved, settings.ResendFirst, call, effects);
+                break;
             case DescribeTask: effects.Reply(call, Describe()); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
@@ -172,6 +175,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             Run = order.Run,
             Done = KeptRun.AtStart(row.Done, order.Run),
             DroppedTime = kept.Length < row.Attempts.Length ? TaskTime.WithOldest(row, now.At) : row.DroppedTime,
+            EarlierWorkingFiles =
+                kept.Length < row.Attempts.Length ? MovedFiles.WithOldest(row) : row.EarlierWorkingFiles,
             SavesToVolume = order.Run.Template is { CheckpointPath: not null } or { Map: not null },
             IsUnmetered = order.Run.Template.Replica is not null || order.Run.Gang?.First < task.Index,
             RegionEpoch = order.RegionEpoch,

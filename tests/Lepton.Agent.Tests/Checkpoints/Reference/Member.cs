@@ -28,8 +28,8 @@ internal sealed class Member
         var copies = new RegionCopies(assignment, agent.Data, null, agent.Deadline, agent.Clock);
         Parts = (agent with { Writers = (_, _) => Disk.OpenInodes }).NewCheckpoints(
             assignment, _folder, staging, copies, new(_folder, agent.Clock, assignment.Run.Template), _reports);
-        _working = new(assignment, _folder, copies, staging, agent.Node, agent.StateFolder);
-        _outputs = new(assignment, _folder, copies, new(assignment, _folder, staging), agent.Node, agent.StateFolder);
+        _working = new(assignment, _folder, agent.Held, staging);
+        _outputs = new(assignment, _folder, copies, new(assignment, _folder, staging), agent.Node);
     }
 
     public Assignment Assignment => _assignment;

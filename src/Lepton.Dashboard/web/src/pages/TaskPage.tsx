@@ -242,7 +242,8 @@ function About({ task }: { task: TaskDetail }) {
       />
       <Files task={task} title="Outputs" files={task.artifacts} />
       <Files task={task} title="Working files" files={task.workingFiles ?? []} />
-      {task.workingFilesNote && <p>Working files were not uploaded: {task.workingFilesNote}</p>}
+      {task.workingFilesNote && <p>Working files cannot be downloaded: {task.workingFilesNote}</p>}
+      {task.workingFilesLeftOut && <p>Left out, {task.workingFilesLeftOut}</p>}
     </Panel>
   );
 }
@@ -265,6 +266,7 @@ function Files({ task, title, files }: { task: TaskDetail; title: string; files:
               {file.name}
             </a>{" "}
             <small>{bytes(file.sizeBytes)}</small>
+            {file.node && <small>{`, ${file.lost ? "lost with" : "on"} ${file.node}`}</small>}
           </li>
         ))}
       </ul>
