@@ -4,7 +4,6 @@ using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Model;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans;
 
@@ -23,7 +22,8 @@ internal static class SpaceServices
             provider.GetService<IRegionDuty>())
         {
             ReadDisk = provider.GetRequiredService<RegionFiles>().Disk,
-            Drop = cancel => Task.Run(() => Retention(provider).Sweep(cancel), cancel),
+            Drop = cancel => Task.Run(
+                () => provider.GetRequiredService<RetentionService>().DropRemakeable(cancel), cancel),
             CountTeams = cancel => CountTeams(provider, region.Id, cancel),
             Tell = (reading, cancel) =>
             {
@@ -33,9 +33,6 @@ internal static class SpaceServices
             },
         });
     }
-
-    private static RetentionService Retention(IServiceProvider provider) =>
-        provider.GetServices<IHostedService>().OfType<RetentionService>().Single();
 
     /// <summary>The jobs of all regions count. With a bucket, only their logs take space on the disk.</summary>
     private static async Task<ImmutableArray<(TenantId, long)>> CountTeams(
