@@ -5,9 +5,10 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
+from support import FolderTest
+
 from lepton_orleans import Folder, LeptonError
 from lepton_orleans._files import Stored
-from support import FolderTest
 
 FILES: dict[str, Any] = {
     "step/model": {"sha256": "m"},
