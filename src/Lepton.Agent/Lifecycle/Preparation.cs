@@ -65,8 +65,8 @@ internal sealed class Preparation(
             ?? (name == "checkpoint" ? volumes.Checkpoint : volumes.PathOf(name))
             ?? Value(name, run, input);
         string Expand(string text) => Placeholders.Expand(text, ValueOf);
-        var command = run.Template.Command.Select(Expand).ToList();
-        if (run.Template.Script is { } script) command.Add(folder.WriteScript(WithoutLimits(script)));
+        var command = run.Template.Command.Select(WithoutLimits).Select(Expand).ToList();
+        if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         if (!run.IsSetupOnly) command = BatchScript.Wrap(command, folder);
         command.AddRange(await ResumeArgs(volumes, restore, ValueOf).WaitAsync(cancel));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
