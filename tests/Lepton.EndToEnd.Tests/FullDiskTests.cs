@@ -97,6 +97,7 @@ public sealed class FullDiskTests
         try
         {
             await using var fleet = new SiloFleet(Region, "eu-west");
+            fleet.ShortenLease("15s");
             Directory.CreateSymbolicLink(Path.Combine(fleet.Home, Region), data);
             fleet.StartSilo(Region);
             fleet.StartSilo("eu-west");
