@@ -39,16 +39,16 @@ internal sealed class HeldPlaces(MachineAsker asker)
             // A retry has copied the record, and the node reports only to the task that ran.
             if (file.Held is { Attempt: var ran } && ran.Task != task)
             {
-                if (!reused.ContainsKey(ran))
+                if (!reused.TryGetValue(ran, out var isKnown))
                 {
                     var first = await asker.Try<TaskDescription>(
                         Address.Of(ran.Task), new DescribeTask(ran.Task), cancel);
                     var now = first?.Row?.Attempts.FirstOrDefault(one => one.Number == ran.Number)?.End?.WorkingFiles;
                     all.AddRange(await Of(ran.Task, now ?? [], cancel));
-                    reused[ran] = now is not null;
+                    reused[ran] = isKnown = now is not null;
                 }
 
-                if (reused[ran]) continue;
+                if (isKnown) continue;
             }
 
             all.Add(file with { Held = await Of(file.Held, cancel) });

@@ -187,6 +187,7 @@ internal static class RouteRules
         POST    data/maps/{job}/{index:int}/{attempt:int}           machine
         GET     data/maps/{job}/{index:int}/{attempt:int}/results/{step} machine
         POST    data/held                                           machine
+        HEAD    data/held/{node}/{sha256}                           machine
         GET     data/held/{node}/{sha256}                           machine
         GET     data/claims                                         machine
         POST    data/claims                                         machine

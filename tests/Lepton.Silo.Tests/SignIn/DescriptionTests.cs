@@ -55,6 +55,9 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         var running = await Submit(api);
         await Shows(api, "GetTask", "\"Running\"");
         await UploadFiles(api);
+        await api.Call("AskAboutHeldFiles", Machine, body: JsonBody("""{"node": "n01"}"""));
+        var held = $"?job={running}&index=0&attempt=1&size=5&unproven=false&storeOnly=true";
+        foreach (var id in (string[])["FindHeldFile", "ReadHeldFile"]) await api.Call(id, Machine, held);
         await ReadAll(api);
         await Submit(api);
         await ReadAll(api);
