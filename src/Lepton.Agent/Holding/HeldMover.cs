@@ -108,10 +108,18 @@ internal sealed class HeldMover(HeldFiles held, IRegionData region)
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ReportsAtATime, CancellationToken = cancel };
         await Parallel.ForEachAsync(sets, parallel, async (set, stop) => set.WhyUntold = await Try(async () =>
         {
+            set.WasUntold |= set.WhyUntold is not null;
             var state = (set.Hashed, set.Sent);
             var files = await held.Uploads.Describe(set, state.Sent, stop);
             var ask = new HeldAsk(held.Node.Name) { Attempt = set.Place.Attempt, Files = [.. files] };
             if ((await region.AskHeld(ask, stop)).Refusal is { } why) return why;
+            if (state.Sent == set.Files.Count && set.WasUntold && await held.Uploads.Lacks(set, stop))
+            {
+                (set.Sent, set.Told, set.WasUntold) = (0, null, false);
+                Wake();
+                return null;
+            }
+
             if (state.Sent == set.Files.Count) held.DeleteSent(set);
             set.Told = state;
             return null;

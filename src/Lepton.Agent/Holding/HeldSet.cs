@@ -97,6 +97,9 @@ internal sealed class HeldSet(string folder, HeldManifest manifest, AttemptFolde
     /// <summary>Why its last report has failed; null: it has not.</summary>
     public string? WhyUntold { get; set; }
 
+    /// <summary>A report has failed, so the store may have swept uploads that no task named for long.</summary>
+    public bool WasUntold { get; set; }
+
     /// <summary>Returns null for a folder without a whole manifest.</summary>
     public static HeldSet? Read(string folder, string stateFolder, NodeId node, string disk)
     {

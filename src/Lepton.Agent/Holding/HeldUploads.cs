@@ -56,6 +56,11 @@ internal sealed class HeldUploads(NodeId node, IRegionData region, HeldOptions o
         return null;
     }
 
+    /// <summary>Whether the store is without one of the set's files.</summary>
+    public ValueTask<bool> Lacks(HeldSet set, CancellationToken cancel) => set.Files.Where(file => !file.IsLost)
+        .ToAsyncEnumerable().AnyAsync(
+            async (file, stop) => !await region.For(set.Team).Has(file.File.Sha256, set.Residency, stop), cancel);
+
     /// <summary>The working files of the set's attempt, as the record of its task names them.</summary>
     /// <param name="sent">So many of its first files count as stored.</param>
     public async Task<ImmutableArray<ArtifactRef>> Describe(HeldSet set, int sent, CancellationToken cancel)

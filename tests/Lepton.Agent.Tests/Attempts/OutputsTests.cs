@@ -200,7 +200,8 @@ public sealed class OutputsTests : IAsyncDisposable
         var end = await _bench.Reports.HasEnded(assignment.Attempt);
 
         Assert.NotEqual(AttemptEndCause.Completed, end.Cause);
-        var aside = end.Message.Split(", in ")[1];
+        var aside = Path.Combine(Assert.Single(_bench.Parts.Held.Sets).Folder, "out");
+        Assert.Equal(["model.bin", "unsent-checkpoint/state"], end.WorkingFiles!.Value.Select(file => file.Name));
         Assert.Equal("m\n", await File.ReadAllTextAsync(Path.Combine(aside, "model.bin")));
         Assert.Equal("s\n", await File.ReadAllTextAsync(Path.Combine(aside, "unsent-checkpoint/state")));
     }

@@ -65,6 +65,34 @@ public sealed class HeldFilesTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Uploads_that_were_swept_before_their_task_heard_of_them_are_sent_again()
+    {
+        _bench.Data.NoRecord = "the owner is away";
+        var file = Assert.Single((await Run("echo model >m.pt")).WorkingFiles!.Value);
+        await Step();
+
+        _bench.Data.Artifacts.Clear();
+        _bench.Data.NoRecord = null;
+        await Step();
+        Assert.Single(OnDisk);
+        await Step();
+
+        Assert.Equal("model\n"u8, _bench.Data.Artifacts[file.Sha256]);
+        Assert.Empty(OnDisk);
+    }
+
+    [Fact]
+    public async Task An_undeclared_output_that_may_hold_a_secret_stays_on_the_node()
+    {
+        var end = await Run("echo '-----BEGIN PRIVATE KEY-----' >$LEPTON_OUTPUT_DIR/tls.key");
+        await Step();
+
+        Assert.Empty(_bench.Data.Artifacts);
+        Assert.StartsWith("may hold a secret: tls.key; left on", end.WorkingFilesNote, StringComparison.Ordinal);
+        Assert.Single(Directory.GetFiles(Path.Combine(_bench.Folder, "held"), "tls.key", SearchOption.AllDirectories));
+    }
+
+    [Fact]
     public async Task The_node_serves_the_lists_that_the_region_has_not_taken()
     {
         _bench.Data.NoSpace = "full";
