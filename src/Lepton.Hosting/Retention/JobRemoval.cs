@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -53,7 +54,7 @@ internal sealed class JobRemoval(IRegionStore rows, Deleter deleter, DeletedFile
         return left;
     }
 
-    private static IReadOnlyList<Deletion> DeletionsIn(Row row) =>
+    private static ImmutableArray<Deletion> DeletionsIn(Row row) =>
         row is HeldKeyRow key ? [key.Deletion!] : ((JobRow)row).Deletions;
 
     /// <summary>Passes on the files that were deleted, and returns the regions in which the job has left any.</summary>

@@ -55,7 +55,16 @@ internal static class JobDeletions
                    let deletion = deletions.Taking(DeletedPart.WorkingFiles, attempt.Region)
                    select deletion is null || attempt.End is null
                        ? attempt
-                       : attempt with { End = attempt.End with { WorkingFiles = null, WorkingFilesNote = null } },
+                       : attempt with
+                       {
+                           End = attempt.End with
+                           {
+                               WorkingFiles = null,
+                               WorkingFilesNote = null,
+                               WorkingFilesLeftOut = null,
+                               Withheld = null,
+                           },
+                       },
             ],
             EarlierWorkingFiles = task.EarlierWorkingFiles.OrEmpty()
                 .RemoveAll(file => deletions.Taking(DeletedPart.WorkingFiles, file.Region) is not null),
