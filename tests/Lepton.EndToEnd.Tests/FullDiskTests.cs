@@ -71,7 +71,8 @@ public sealed class FullDiskTests
             await fleet.Eventually("a node", async c => (await c.GetRegionAsync(Region)).State == RegionDetail.Ready);
 
             // A thirtieth stays free, so no write fails: only the agent can end it.
-            var fill = $"head -c $(($(stat -f -c '(%a - %b / 30) * %S' '{disk}'))) /dev/zero >big && sleep 3600";
+            var fill = $"head -c $(($(stat -f -c '(%a - %b / 30) * %S' '{disk}'))) /dev/zero >big && "
+                + "while :; do head -c 100000 /dev/zero >more; sleep 0.07; : >more; sleep 0.07; done";
             var spec = $$"""
                 {"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "greedy",
                  "run": {"command": ["/bin/sh", "-c", "{{fill}}"]}, "resources": {"cpus": 0.5, "memory": "64MiB"} }
@@ -82,6 +83,7 @@ public sealed class FullDiskTests
             var task = await fleet.Client().GetTaskAsync($"{job}/0");
             Assert.Equal("Failed", task.State);
             Assert.Contains("it filled the disk", Assert.Single(task.Attempts).Message, StringComparison.Ordinal);
+            Assert.Contains(task.WorkingFiles ?? [], file => file.Name == "big");
         }
         finally
         {

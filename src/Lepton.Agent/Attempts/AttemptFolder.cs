@@ -190,26 +190,18 @@ internal sealed class AttemptFolder(string path)
         Deletions.Delete(new(path), WhyItGoes, StateFolder, path);
     }
 
-    /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
-    public void GiveBack() => Empty(WhyDeleted.FilledDisk, OnNode);
-
-    public void RemoveRestored() => Empty(WhyDeleted.Remakable, Restore);
-
-    private void Empty(WhyDeleted why, params string[] folders)
+    public void RemoveRestored()
     {
-        foreach (var name in folders)
+        try
         {
-            try
-            {
-                var folder = Confine(name);
-                if (!folder.Entries(depth: 0).Any()) continue;
-                Deletions.Delete(folder, why, StateFolder, name);
-                folder.MakeFolder();
-            }
-            catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
-            {
-                // Removed with the attempt.
-            }
+            var folder = Confine(Restore);
+            if (!folder.Entries(depth: 0).Any()) return;
+            Deletions.Delete(folder, WhyDeleted.Remakable);
+            folder.MakeFolder();
+        }
+        catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
+        {
+            // Removed with the attempt.
         }
     }
 

@@ -20,9 +20,6 @@ internal enum WhyDeleted
 
     /// <summary>The spec says <c>keepWorkingFiles: false</c>, or the task is a replica.</summary>
     NotKept,
-
-    /// <summary>The program was still writing when less than <c>--keep-free</c> was left.</summary>
-    FilledDisk,
 }
 
 /// <summary>The only code of the agent that deletes the folders of attempts, or held files.</summary>
@@ -72,8 +69,7 @@ internal static class Deletions
         if (failure is not null) throw failure;
     }
 
-    private static bool TakesOnlyCopy(WhyDeleted why) =>
-        why is WhyDeleted.Ordered or WhyDeleted.NotKept or WhyDeleted.FilledDisk;
+    private static bool TakesOnlyCopy(WhyDeleted why) => why is WhyDeleted.Ordered or WhyDeleted.NotKept;
 
     private static void Record(string stateFolder, WhyDeleted why, string what)
     {

@@ -15,6 +15,6 @@ internal static partial class DiskEvents
     [LoggerMessage(
         132,
         LogLevel.Warning,
-        "{Free} of {Total} are left on the disk that the region needs, and no task here takes much. Free space")]
+        "{Free} of {Total} are left on the disk that the region needs, and no task here is filling it. Free space")]
     public static partial void FilledByOthers(ILogger log, string free, string total);
 }

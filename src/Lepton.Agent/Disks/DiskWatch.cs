@@ -5,8 +5,7 @@ namespace Lepton.Agent.Disks;
 
 /// <summary>
 /// For an agent that shares its disk with its region: ends the task that fills it, before the region cannot write any
-/// more. That is the one that grows most; where none grows any more and the disk stays full, the largest, if it takes a
-/// good part of the disk.
+/// more. That is the one that grows most. Its files stay, so a task that has stopped growing is left alone.
 /// </summary>
 internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
 {
@@ -24,12 +23,9 @@ internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
     private const long LeastGrowth = 64 * 1024;
 
     /// <summary>
-    /// Looks without anybody who grows before size alone decides, and looks that an ended task has to be gone.
+    /// Looks without anybody who grows before that is logged, and looks that an ended task has to be gone.
     /// </summary>
     private const int QuietLooks = 10, LooksToEnd = 40;
-
-    /// <summary>One in so many bytes of the disk is a good part.</summary>
-    private const int GoodPart = 10;
 
     private AttemptId? _ended;
     private int _looksSince;
@@ -51,7 +47,7 @@ internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
     }
 
     /// <summary>
-    /// One look. Ends at most one task, and no second one before the first has given back what it took.
+    /// One look. Ends at most one task, and no second one before the first is gone.
     /// </summary>
     /// <param name="pause">Time in which somebody may grow.</param>
     public async Task Look(Func<Task> pause)
@@ -74,17 +70,9 @@ internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
             return;
         }
 
-        if (++_quietLooks < QuietLooks) return;
-        var (largest, bytes) = now.DefaultIfEmpty().MaxBy(t => t.Value);
-        if (bytes >= Math.Max(keepFree, disk.TotalBytes() / GoodPart))
-        {
-            End(largest, bytes);
-        }
-        else if (!_isSaid)
-        {
-            _isSaid = true;
-            DiskEvents.FilledByOthers(log, Readable.Size(disk.FreeBytes()), Readable.Size(disk.TotalBytes()));
-        }
+        if (++_quietLooks < QuietLooks || _isSaid) return;
+        _isSaid = true;
+        DiskEvents.FilledByOthers(log, Readable.Size(disk.FreeBytes()), Readable.Size(disk.TotalBytes()));
     }
 
     private void End(AttemptId attempt, long bytes)
@@ -95,7 +83,7 @@ internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
         disk.End(
             attempt,
             $"it filled the disk on which its region lives: {attempt.Task} took {Readable.Size(bytes)}, and "
-            + $"{Readable.Size(free)} of {Readable.Size(disk.TotalBytes())} were left. What it wrote was removed. "
-            + "Let it write less, or give the machine a larger disk.");
+            + $"{Readable.Size(free)} of {Readable.Size(disk.TotalBytes())} were left. Its files are kept. "
+            + $"To free the space, run: lepton delete {attempt.Task.Job}");
     }
 }

@@ -87,9 +87,7 @@ internal sealed class AttemptHost(
     public (TimeSpan Total, DateTimeOffset? Since) PausesOf(AttemptId attempt) =>
         (AttemptPauses.TotalOf(AttemptFolder.Of(stateFolder, attempt)), _pausedSince.GetValueOrDefault(attempt));
 
-    /// <summary>
-    /// Ends at once an attempt that takes the room which others need, and removes what it has written.
-    /// </summary>
+    /// <summary>Ends at once an attempt that takes the room which others need.</summary>
     public void EndForDisk(AttemptId attempt, string why)
     {
         if (_runs.TryGetValue(attempt, out var run)) run.EndForDisk(why);

@@ -169,7 +169,7 @@ internal sealed class AttemptRun(
     /// </summary>
     public void HandOver() => _isHandedOver = true;
 
-    /// <summary>Ends it at once and removes what it has written, because the disk space is needed.</summary>
+    /// <summary>Ends it at once, because it fills the disk. What it has written stays on the node.</summary>
     public void EndForDisk(string why)
     {
         // What a program has finished is a result. It stays, and is not copied to the same disk now.
@@ -263,7 +263,7 @@ internal sealed class AttemptRun(
         if (follows && await IsStoppedWithin(gangNews())) end = Stopped(null, null);
         await runner.Remove(Attempt, folder);
         await devices.Release(end.EndedAt);
-        if (_execution is null || _tookTheDisk || _isHandedOver) return end;
+        if (_execution is null || _isHandedOver) return end;
 
         // What the program has written is no less its only copy because the agent has failed.
         try
@@ -356,25 +356,25 @@ internal sealed class AttemptRun(
         await devices.Release(endedAt);
         var hasNoResults = folder.HasNoResults();
         monitor.ReadLast(seen, endedAt, hasNoResults);
-        if (_tookTheDisk) folder.GiveBack();
 
         var isStopped = _stop is not null;
         var end = await Judged(seen, isStopped, startedAt) with { EndedAt = endedAt };
         isStopped |= end.IsRequeue;
         using var release = ReleaseSoon(end);
-        if (!_tookTheDisk) outputs.Look(hasNoResults, checkpoints.Earlier);
+        outputs.Look(hasNoResults, checkpoints.Earlier);
         if (!_tookTheDisk && MayResume(end.Cause)) checkpoints.FindSavesElsewhere();
         var logBytes = log.Complete(leaving);
 
-        // After an end for disk space its files are gone, and a copy in the region would take the same space again.
-        if (!_tookTheDisk) end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
+        // After an end for disk space, a copy in the region would take the same space again.
+        if (_tookTheDisk) outputs.SendNone();
+        else end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
         copies.Insists = false;
-        if (!_tookTheDisk && outputs.SetAside(checkpoints.IsUnsent) is { } where)
+        if (outputs.SetAside(checkpoints.IsUnsent || _tookTheDisk) is { } where)
         {
             end = end with { Message = Joined(end.Message, where) };
         }
 
-        if (!_tookTheDisk && !hasNoResults) end = await WithWorkingFiles(end);
+        if (!hasNoResults) end = await WithWorkingFiles(end);
         return await hooks.Finish(end with { LogBytes = await logBytes });
     }
 

@@ -94,6 +94,9 @@ internal sealed class Outputs(
         };
     }
 
+    /// <summary>Stands in for <see cref="Keep"/> where the region has no space.</summary>
+    public void SendNone() => _unsent = [.. _left.Entries];
+
     /// <summary>Leaves what the region lacks to <see cref="WorkingFiles"/>. Says so, if it was meant to go.</summary>
     /// <param name="withCheckpoint">The region lacks the last state of the checkpoint folder too.</param>
     public string? SetAside(bool withCheckpoint)

@@ -37,7 +37,7 @@ public sealed class DiskWatchTests
     }
 
     [Fact]
-    public async Task Nobody_else_is_ended_while_the_first_gives_back_what_it_took()
+    public async Task Nobody_else_is_ended_before_the_first_is_gone()
     {
         _disk.Files[s_large] = 960 * MiB;
         _disk.Files[s_small] = 0;
@@ -56,13 +56,12 @@ public sealed class DiskWatchTests
     }
 
     [Fact]
-    public async Task A_disk_that_stays_full_costs_the_one_who_takes_a_good_part_of_it()
+    public async Task A_large_task_that_grows_no_more_is_left_alone()
     {
         _disk.Files[s_large] = 900 * MiB;
         _disk.Files[s_small] = 100 * MiB;
         for (var i = 0; i < 50; i++) await _watch.Look(() => Task.CompletedTask);
-        Assert.Equal(s_large, _disk.Ended[0].Attempt);
-        Assert.All(_disk.Ended, e => Assert.Equal(s_large, e.Attempt));
+        Assert.Empty(_disk.Ended);
     }
 
     [Fact]
@@ -80,8 +79,25 @@ public sealed class DiskWatchTests
         var end = await bench.Reports.HasEnded(assignment.Attempt);
 
         Assert.Equal((AttemptEndCause.Internal, "it took too much"), (end.Cause, end.Message));
-        Assert.Empty(Directory.GetFiles(bench.InTask(assignment.Attempt, "work")));
         Assert.False(disk.IsRunning(assignment.Attempt));
+    }
+
+    [Fact]
+    public async Task A_task_that_is_ended_keeps_all_its_files_on_the_node()
+    {
+        await using var bench = new Bench();
+        bench.Data.NoSpace = "the disk is full";
+        var assignment = bench.Assignment(
+            ["sh", "-c", "echo m >$LEPTON_OUTPUT_DIR/model; echo s >$CHECKPOINT_DIR/save; echo r >ready; sleep 600"],
+            task => task with { WorkingFiles = new(1, 1) });
+        bench.Host.Start(assignment);
+        await Within.Line(bench.InTask(assignment.Attempt, "work/ready"));
+
+        bench.Host.EndForDisk(assignment.Attempt, "it took too much");
+        var files = (await bench.Reports.HasEnded(assignment.Attempt)).WorkingFiles!.Value;
+
+        Assert.Equal(["model", "ready", "unsent-checkpoint/save"], files.Select(file => file.Name));
+        Assert.All(files, file => Assert.NotNull(file.Held));
     }
 
     private static AttemptId Attempt(int index) => new(new TaskId(new JobId(FakeRegionData.Region, "J"), index), 1);
