@@ -89,7 +89,8 @@ internal static class DownloadCommand
         downloader.Tidy();
         downloader.Remember(context);
         Tell(context, choice, there, folder);
-        foreach (var e in failed) errors.Print(e);
+        foreach (var e in failed.Distinct()) errors.Print(e);
+        if (failed.Count > 1) context.Print.Warn($"{Words.Count(failed.Count, "file")} did not come");
         return failed.TryPeek(out var first) ? ExitCodes.Of(first) : ExitCodes.Done;
     }
 

@@ -28,6 +28,9 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
 
     private readonly ConcurrentQueue<string> _written = [];
 
+    /// <summary>The nodes and regions that were given up. Their other files fail at once.</summary>
+    private readonly ConcurrentDictionary<string, LeptonException> _silent = [];
+
     /// <summary>The id of the checkpoint whose files are brought; null: they are outputs.</summary>
     public string? Checkpoint { get; init; }
 
@@ -96,9 +99,10 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         var buffer = new byte[BufferBytes];
         while (await file.ReadAsync(buffer, cancel) is var count and > 0) Take(count);
 
-        var moved = time.GetTimestamp();
+        var (moved, source) = (time.GetTimestamp(), output.File.Node ?? output.File.Region);
         while (file.Length < output.File.SizeBytes)
         {
+            if (_silent.TryGetValue(source, out var failure)) throw failure;
             var before = file.Length;
             try
             {
@@ -107,7 +111,7 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
             catch (LeptonException e) when (ProblemCodes.IsTransient(e.Code))
             {
                 if (file.Length > before) moved = time.GetTimestamp();
-                else if (time.GetElapsedTime(moved) > s_patience) throw;
+                else if (time.GetElapsedTime(moved) > s_patience) throw _silent.GetOrAdd(source, e);
                 await Task.Delay(s_pause, time, cancel);
             }
         }
