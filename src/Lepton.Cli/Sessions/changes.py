@@ -46,7 +46,8 @@ class Entry(NamedTuple):
 
 def scan(left_out: dict[str, str]) -> dict[str, Entry]:
     """Lists the working folder, and notes what it leaves out, and why."""
-    found, folders, device = {}, [""], os.stat(".").st_dev
+    found: dict[str, Entry] = {}
+    folders, device = [""], os.stat(".").st_dev
     own = {os.path.relpath(os.path.realpath(path)) for path in (CHECKPOINT, OUTPUTS)}
     while folders:
         folder, children = folders.pop(), []
