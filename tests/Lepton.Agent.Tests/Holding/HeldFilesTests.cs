@@ -84,10 +84,10 @@ public sealed class HeldFilesTests : IAsyncDisposable
     [Fact]
     public async Task An_undeclared_output_that_may_hold_a_secret_stays_on_the_node()
     {
-        var end = await Run("echo '-----BEGIN PRIVATE KEY-----' >$LEPTON_OUTPUT_DIR/tls.key");
+        var end = await Run("cd $LEPTON_OUTPUT_DIR; echo '-----BEGIN PRIVATE KEY-----' >tls.key; : >done", "done");
         await Step();
 
-        Assert.Empty(_bench.Data.Artifacts);
+        Assert.DoesNotContain(_bench.Data.Artifacts.Values, content => content.Length > 0);
         Assert.StartsWith("may hold a secret: tls.key; left on", end.WorkingFilesNote, StringComparison.Ordinal);
         Assert.Single(Directory.GetFiles(Path.Combine(_bench.Folder, "held"), "tls.key", SearchOption.AllDirectories));
     }
@@ -205,9 +205,10 @@ public sealed class HeldFilesTests : IAsyncDisposable
 
     private Task Step() => new HeldMover(_held, _bench.Data).Step(Cancel);
 
-    private async Task<AttemptEnd> Run(string script)
+    private async Task<AttemptEnd> Run(string script, params string[] outputs)
     {
-        var assignment = _bench.Assignment(["sh", "-c", script], task => task with { WorkingFiles = new(1, 1) });
+        var assignment = _bench.Assignment(
+            ["sh", "-c", script], task => task with { WorkingFiles = new(1, 1), Outputs = [.. outputs] });
         var end = await _bench.Run(assignment);
         _bench.Host.Forget(_attempt = assignment.Attempt);
         await _bench.Host.Drained();
