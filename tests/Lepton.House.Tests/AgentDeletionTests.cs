@@ -35,6 +35,7 @@ public sealed class AgentDeletionTests
         ("Maps/ItemFile.cs", 1, "a download"),
         ("Maps/MapObjects.cs", 1, "downloads"),
         ("Native.cs", 1, "a probe"),
+        ("Transfers/OutputLayout.cs", 2, "downloads that stand in for links and empty folders, before the start"),
     ];
 
     [Fact]
