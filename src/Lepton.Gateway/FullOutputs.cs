@@ -62,13 +62,13 @@ internal sealed class FullOutputs(Func<ArtifactRef, CancellationToken, Task<Stre
         return [.. all];
     }
 
-    /// <summary>The row with all outputs of its last attempt, and all working files of each.</summary>
+    /// <summary>The row with all outputs and working files of each attempt.</summary>
     public async Task<TaskRow?> Of(TaskRow? row, CancellationToken cancel)
     {
         for (var i = 0; i < row?.Attempts.OrEmpty().Length; i++)
         {
             if (row.Attempts[i] is not { End: { } end } attempt) continue;
-            if (i == row.Attempts.Length - 1) end = end with { Artifacts = await Of(end.Artifacts, cancel) };
+            end = end with { Artifacts = await Of(end.Artifacts, cancel) };
             if (end.WorkingFiles is { } files) end = end with { WorkingFiles = await WorkingFiles(files, cancel) };
             row = row with { Attempts = row.Attempts.SetItem(i, attempt with { End = end }) };
         }

@@ -399,7 +399,7 @@ internal static class WireMap
             : null;
 
     private static string? NoteOf(ImmutableArray<ArtifactRef> files, string? note, HeldPlace? withheld) =>
-        HeldPlaces.Note([.. files.OrEmpty().DistinctBy(file => file.Name)], note, withheld);
+        HeldPlaces.Note([.. files.OrEmpty().DistinctBy(file => (file.Name, file.IsUndeclared))], note, withheld);
 
     private static ImmutableArray<TaskArtifact> Of(ImmutableArray<ArtifactRef> artifacts) =>
     [

@@ -49,7 +49,8 @@ internal sealed class JobSizes(IRegionStore rows, RegionId self, IStoredFiles? f
 
         var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept).Union(task.SetsNotResumed());
         foreach (var set in sets) await AddCheckpoint(set, task, tally);
-        var stored = WorkingFileList.Of(task).Where(file => file.Held is null);
+        var stored = attempts.SelectMany(run => run.End?.WorkingFiles ?? []).Concat(task.EarlierWorkingFiles.OrEmpty())
+            .Where(file => file.Held is null);
         foreach (var file in stored) tally.Add(Kind.WorkingFiles, file);
         foreach (var run in attempts)
         {

@@ -25,10 +25,13 @@ internal sealed record HeldFile(ArtifactRef File, string Part, string Source)
     public bool IsLost { get; init; }
 
     public static HeldFile Of(LeftEntry entry, string part, RegionId region, bool isWithheld) =>
-        new(entry.With(new("", region, entry.SizeBytes == 0 ? EmptyHash : "", entry.SizeBytes)), part, entry.Name)
+        new(entry.With(ContentOf(entry, region) with { IsUndeclared = part == Out }), part, entry.Name)
         {
             IsWithheld = isWithheld,
         };
+
+    private static ArtifactRef ContentOf(LeftEntry entry, RegionId region) =>
+        new("", region, entry.SizeBytes == 0 ? EmptyHash : "", entry.SizeBytes);
 }
 
 /// <summary>What the next agent needs to know of a <see cref="HeldSet"/>.</summary>

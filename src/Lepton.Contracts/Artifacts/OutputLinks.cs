@@ -31,7 +31,22 @@ internal static class OutputLinks
     public static bool Covers(Dictionary<string, string> links, ArtifactRef file) =>
         links.ContainsKey(file.Name) || (file.Via is { } via && links.ContainsKey(via));
 
-    private static string Relative(string link, string target)
+    /// <summary>The name to which a link leads. Null for a file, and for a link that leaves the folder.</summary>
+    public static string? TargetOf(ArtifactRef link)
+    {
+        if (link.Link is null or ['/', ..]) return null;
+        var steps = new Stack<string>(link.Name.Split('/')[..^1]);
+        foreach (var step in link.Link.Split('/').Where(step => step is not ("" or ".")))
+        {
+            if (step != "..") steps.Push(step);
+            else if (!steps.TryPop(out _)) return null;
+        }
+
+        return string.Join('/', steps.Reverse());
+    }
+
+    /// <summary>What a link of one name must say to lead to another name.</summary>
+    public static string Relative(string link, string target)
     {
         var (from, to) = (link.Split('/')[..^1], target.Split('/'));
         var shared = from.Zip(to).TakeWhile(step => step.First == step.Second).Count();

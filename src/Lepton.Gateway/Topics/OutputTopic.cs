@@ -82,16 +82,20 @@ internal sealed class OutputTopic(
     {
         var own = WorkingFileList.OwnName(name);
         if (row is null) return null;
-        foreach (var file in await new HeldPlaces(asker).Of(row.Task, WorkingFileList.Of(row), cancel))
+        ArtifactRef? working = null;
+        var files = await new HeldPlaces(asker).Of(row.Task, WorkingFileList.Of(row), cancel);
+        foreach (var file in files)
         {
-            if (file.Name == own && file.Listed == 0) return file;
-            if (file.Listed > 0 && await outputIndex.Find([file], own, openContent!, cancel) is { } one)
-            {
-                return WorkingFileList.InList(one, file);
-            }
+            var one = file.Listed > 0 ? await outputIndex.Find([file], own, openContent!, cancel) : file;
+            if (one?.Name != own) continue;
+
+            // An output keeps its name, even against a newer working file.
+            one = WorkingFileList.InList(one, file);
+            if (!one.IsUndeclared) working ??= one;
+            if (one.IsUndeclared == (own == name)) return one;
         }
 
-        return WorkingFileList.Of(row).FirstOrDefault(list => list.Name == own && list.Held is null);
+        return working ?? files.FirstOrDefault(list => list.Name == own && list.Held is null);
     }
 
     private static LeptonException NoOutput(TaskDetail task, string name)

@@ -78,6 +78,7 @@ public sealed record ArtifactRef(
     [Id(2203)] public string? ViaTarget { get; init; }
 
     /// <summary>The spec has <c>outputs</c>, and they do not name it. It is kept for downloads only.</summary>
+    /// <remarks>Among working files, it marks those of the output folder.</remarks>
     [Id(2204)] public bool IsUndeclared { get; init; }
 
     internal bool IsFile => Link is null && !IsFolder;
@@ -279,6 +280,10 @@ public sealed record AttemptEnd(
 
     /// <summary>Its outputs and working files.</summary>
     internal ImmutableArray<ArtifactRef> AllFiles() => Artifacts.OrEmpty().AddRange(WorkingFiles ?? []);
+
+    /// <summary>Its files once another attempt has followed. Its outputs then count for downloads only.</summary>
+    internal IEnumerable<ArtifactRef> ForDownloads() =>
+        Artifacts.OrEmpty().Select(output => output with { IsUndeclared = true }).Concat(WorkingFiles ?? []);
 
     /// <summary>The time until which the attempt is charged.</summary>
     internal DateTimeOffset ChargedUntil => RanUntil < EndedAt ? RanUntil.Value : EndedAt;

@@ -85,6 +85,36 @@ public sealed class OutputTests
     }
 
     [Fact]
+    public async Task Outputs_of_an_earlier_attempt_stay_until_an_output_replaces_them()
+    {
+        static ArtifactRef File(string name, string hash) => new(name, FakeFleet.West, hash, 1);
+        ImmutableArray<ArtifactRef> listed = [File("model", "old"), File("notes", "n"), File("epoch-1", "e")];
+        var bare = AttemptEnd.Bare(AttemptEndCause.Completed, "", FakeFleet.Noon);
+        var first = bare with { Artifacts = [listed[0], File(OutputList.Name, "cd") with { Listed = 3 }] };
+        var last = bare with
+        {
+            Artifacts = [File("model", "new")],
+            WorkingFiles = [File("notes", "work"), File("latest", "none") with { Link = "notes" }],
+        };
+        AttemptRecord[] attempts =
+            [FakeFleet.AnAttempt(1, FakeFleet.West, first), FakeFleet.AnAttempt(2, FakeFleet.West, last)];
+        _fleet.Put(FakeFleet.AJob(), FakeFleet.ARow(Task0, TaskPhase.Succeeded, [.. attempts]));
+        var client = Client(file => new MemoryStream(file.Listed > 0 ? OutputList.Write(listed) : []));
+
+        var task = await client.GetTaskAsync(Task0.ToString());
+
+        Assert.Equal("new", Assert.Single(task.Artifacts).Sha256);
+        Assert.Equal(
+            ["epoch-1 e", "latest working-folder/notes", "working-folder/notes work", "notes n"],
+            task.WorkingFiles!.Value.Select(file => $"{file.Name} {file.Link ?? file.Sha256}"));
+        foreach (var file in task.WorkingFiles.Value)
+        {
+            await using var content = await client.OpenOutputAsync(task.Id, file.Name);
+            Assert.Equal(file.Sha256, content.Sha256);
+        }
+    }
+
+    [Fact]
     public async Task Names_what_there_is_where_the_name_is_wrong_and_the_region_that_does_not_give_it()
     {
         Put(AnOutput("model.zip"));

@@ -40,11 +40,12 @@ internal static class MovedFiles
     }
 
     /// <summary>The earlier working files of a record that drops its oldest attempt.</summary>
-    public static ImmutableArray<ArtifactRef> WithOldest(TaskRow row) => row.Attempts[0].End?.WorkingFiles is { } files
-        ? Newest([.. files, .. row.EarlierWorkingFiles.OrEmpty()])
-        : row.EarlierWorkingFiles;
+    public static ImmutableArray<ArtifactRef> WithOldest(TaskRow row) =>
+        row.Attempts[0].End?.ForDownloads().ToList() is [_, ..] files
+            ? Newest([.. files, .. row.EarlierWorkingFiles.OrEmpty()])
+            : row.EarlierWorkingFiles;
 
     /// <summary>A download has only the newest file of each name. Those on nodes stay, to keep their order.</summary>
     private static ImmutableArray<ArtifactRef> Newest(ImmutableArray<ArtifactRef> files) =>
-        [.. files.DistinctBy(file => (file.Listed > 0 ? file.Sha256 : file.Name, file.Held))];
+        [.. files.DistinctBy(file => (file.Listed > 0 ? file.Sha256 : file.Name, file.IsUndeclared, file.Held))];
 }
