@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Lepton.Contracts;
 using Lepton.Hosting;
@@ -34,10 +35,15 @@ internal static class HeldEndpoints
 
         var hasBucket = services.GetService<DirectReads>() is { HasBucket: true };
         var refusal = ask.Upload is { } upload ? space.Refusal(ask.Node, upload, hasBucket) : null;
+        var claims = machine is null ? null : services.GetRequiredService<NodeClaims>();
         if (ask is { Attempt: { } attempt, Files: { } files })
         {
-            var claims = machine is null ? null : services.GetRequiredService<NodeClaims>();
-            refusal ??= await Tell(new(attempt, node, [.. files]), claims, gateway, cancel);
+            refusal ??= await Tell(new WorkingFilesMoved(attempt, node, Checked(files)), claims, gateway, cancel);
+        }
+        else if (ask is { Attempt: { } ended, Outputs: { } outputs })
+        {
+            var stored = Checked(outputs).RemoveAll(output => output.Held is not null);
+            refusal ??= await Tell(new ResultsLeft(ended, node, stored, ask.Checkpoint), claims, gateway, cancel);
         }
 
         var deleted = await DeletedJobs.Among(ask.Jobs ?? [], gateway, cancel);
@@ -49,14 +55,25 @@ internal static class HeldEndpoints
         return Results.Json(answer, HeldJson.Default.HeldAnswer);
     }
 
+    private static ImmutableArray<ArtifactRef> Checked(ArtifactRef[] files) =>
+        files.Any(file => file?.Name is null || file.Sha256 is null)
+            ? throw new ArgumentException("A file has no name or no hash.")
+            : [.. files];
+
+    /// <summary>The node is to repeat only what may count later.</summary>
+    private static async Task<string?> Tell(
+        ResultsLeft left, NodeClaims? claims, IRegionGateway gateway, CancellationToken cancel)
+    {
+        if (claims is not null) left = await claims.Judge(left, cancel);
+        var reply = await gateway.Ask(Address.Of(left.Attempt.Task), left, cancel);
+        return reply is Ack or Refused { Code: RefusalCode.NotFound }
+            ? null
+            : $"region {left.Attempt.Task.Owner} has not recorded the files of {left.Attempt} yet";
+    }
+
     private static async Task<string?> Tell(
         WorkingFilesMoved moved, NodeClaims? claims, IRegionGateway gateway, CancellationToken cancel)
     {
-        if (moved.Files.Any(file => file?.Name is null || file.Sha256 is null))
-        {
-            throw new ArgumentException("A file has no name or no hash.");
-        }
-
         if (claims is not null)
         {
             if (!await claims.AreTrue(moved, cancel)) return $"{moved.Node} has not uploaded all that it names";

@@ -215,9 +215,13 @@ internal sealed class AttemptFolder(string path)
     }
 
     /// <summary>The end was worked out in full; an agent started later reports it as it is.</summary>
-    public void SaveEnd(AttemptEnd end) => WholeFile.WriteNew(EndFile, AgentJson.ToBytes(end));
+    public void SaveEnd(AttemptEnd end) => WholeFile.WriteNew(EndFile, AgentJson.ToBytes(End = end));
 
-    public AttemptEnd? ReadEnd() => File.Exists(EndFile) ? AgentJson.Read<AttemptEnd>(File.ReadAllText(EndFile)) : null;
+    public AttemptEnd? ReadEnd() =>
+        End = File.Exists(EndFile) ? AgentJson.Read<AttemptEnd>(File.ReadAllText(EndFile)) : null;
+
+    /// <summary>The end that was last saved or read.</summary>
+    public AttemptEnd? End { get; private set; }
 
     /// <summary>Records the files that its working folder had at the start.</summary>
     public void SaveGivenFiles(IEnumerable<string> files) => File.WriteAllText(GivenFile, string.Join('\0', files));

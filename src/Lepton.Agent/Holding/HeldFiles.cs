@@ -26,6 +26,7 @@ internal sealed class HeldFiles
     public HeldFiles(string stateFolder, NodeId node, IRegionData region, HeldOptions options)
     {
         (_stateFolder, Node, Options, Uploads) = (stateFolder, node, options, new(node, region, options));
+        Reports = new(node, region, options);
         _disk = WholeFile.Line(DiskFile) ?? Guid.NewGuid().ToString("N");
         TryMakeRoot();
         foreach (var folder in Directory.Exists(Root) ? Directory.GetDirectories(Root) : [])
@@ -52,6 +53,8 @@ internal sealed class HeldFiles
     public HeldOptions Options { get; }
 
     public HeldUploads Uploads { get; }
+
+    public LateReports Reports { get; }
 
     /// <summary>Is told each change of <see cref="Totals"/>, in order. It must not block.</summary>
     public Action<HeldTotals>? Changed { get; set; }

@@ -124,7 +124,8 @@ internal sealed class AttemptHost(
             {
                 leftLogs.Take(attempt, folder.Log);
                 leftSeries?.Take(attempt, folder.Series);
-                await Delete(folder);
+                if (await held.Reports.TryTell(attempt, folder.End)) await Delete(folder);
+                else BackgroundTask.Observe(DeleteWhenTold(attempt, folder));
             });
         }
 
@@ -210,6 +211,14 @@ internal sealed class AttemptHost(
                 if (done.Exception is { } failure) AttemptEvents.Stuck(log, failure);
             },
             TaskScheduler.Default);
+    }
+
+    /// <summary>The folder stays meanwhile, so that the next agent would tell the task too.</summary>
+    private async Task DeleteWhenTold(AttemptId attempt, AttemptFolder folder)
+    {
+        held.Release(folder);
+        await held.Reports.Insist(attempt, folder.End);
+        await Delete(folder);
     }
 
     private async Task Delete(AttemptFolder folder)

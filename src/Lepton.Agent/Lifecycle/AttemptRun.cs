@@ -369,7 +369,10 @@ internal sealed class AttemptRun(
         if (_tookTheDisk) outputs.SendNone();
         else end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
         copies.Insists = false;
-        if (outputs.SetAside(checkpoints.IsUnsent || _tookTheDisk) is { } where)
+
+        // Nobody resumes from a superseded attempt, but it may have saved more than the one that counts.
+        var isSuperseded = end.Cause == AttemptEndCause.Superseded && !hasNoResults;
+        if (outputs.SetAside(checkpoints.IsUnsent || _tookTheDisk || isSuperseded) is { } where)
         {
             end = end with { Message = Joined(end.Message, where) };
         }

@@ -23,6 +23,11 @@ internal sealed record HeldAsk(string Node)
 
     public ArtifactRef[]? Files { get; init; }
 
+    /// <summary>Or it is to record these and <see cref="Checkpoint"/>, if it has not taken the attempt's end.</summary>
+    public ArtifactRef[]? Outputs { get; init; }
+
+    public string? Checkpoint { get; init; }
+
     /// <summary>Which of these jobs were deleted?</summary>
     public JobId[]? Jobs { get; init; }
 }

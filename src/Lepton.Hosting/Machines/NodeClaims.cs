@@ -44,6 +44,17 @@ internal sealed partial class NodeClaims(
             (file, stop) => IsTrue(moved.Node, moved.Attempt, $"{file.Region}/{file.Sha256}", file.Listed > 0, stop),
             cancel);
 
+    /// <summary>The report without what does not count.</summary>
+    public async ValueTask<ResultsLeft> Judge(ResultsLeft left, CancellationToken cancel)
+    {
+        ValueTask<bool> Counts(string reference, bool isList) =>
+            IsTrue(left.Node, left.Attempt, reference, isList, cancel);
+        var outputs = await left.Outputs.ToAsyncEnumerable()
+            .Where((file, _) => Counts($"{file.Region}/{file.Sha256}", file.Listed > 0)).ToListAsync(cancel);
+        var hasSet = left.Checkpoint is { } set && await Counts(set, isList: true);
+        return left with { Outputs = [.. outputs], Checkpoint = hasSet ? left.Checkpoint : null };
+    }
+
     /// <summary>A node may name any hash for a file that it holds, because the file is read from that node.</summary>
     public static ImmutableArray<ArtifactRef> Doubted(ImmutableArray<ArtifactRef> files, NodeId node, AttemptId of) =>
     [
@@ -132,6 +143,7 @@ internal sealed partial class NodeClaims(
 
     private async ValueTask<bool> IsOwn(NodeId node, AttemptId attempt, string sha256, bool isList, CancellationToken cancel)
     {
+        HashSet<string>? restored = null;
         if (!await Has(sha256)) return false;
         if (!isList) return true;
 
@@ -145,7 +157,24 @@ internal sealed partial class NodeClaims(
         return true;
 
         async ValueTask<bool> Has(string hash) =>
-            await brought.Has(node, hash, cancel) || await reach.IsGiven(attempt, hash, cancel);
+            await brought.Has(node, hash, cancel) || await reach.IsGiven(attempt, hash, cancel)
+            || (restored ??= await RestoredTo(node, attempt, cancel)).Contains(hash);
+    }
+
+    /// <summary>The files of the checkpoint that an attempt began with. They stay its own after it is lost.</summary>
+    private async ValueTask<HashSet<string>> RestoredTo(NodeId node, AttemptId attempt, CancellationToken cancel)
+    {
+        var key = attempt.Task.Owner == directory.Self ? TaskRow.KeyOf(attempt.Task) : GuestRow.KeyOf(attempt.Task);
+        var set = (await store.Read(key, cancel))?.Value.Row switch
+        {
+            TaskRow task => task.Attempts.OrEmpty()
+                .FirstOrDefault(run => run.Number == attempt.Number && run.Node == node)?.RestoredFrom,
+            GuestRow guest when guest.Attempt == attempt && guest.Node == node => guest.Run?.RestoreFrom,
+            _ => null,
+        };
+        return set is null
+            ? []
+            : [.. ListedFiles.Read(await artifacts.Peek(set.Split('/')[^1], ListedFiles.IndexBytesAtMost, cancel))];
     }
 
     /// <summary>What the node brought to an earlier version of this silo was not noted.</summary>

@@ -104,6 +104,7 @@ internal static class RegionSpeech
         [typeof(CheckpointKept)] = (m, speaker) => ((CheckpointKept)m).Node.Region == speaker,
         [typeof(TaskFetches)] = (m, speaker) => ((TaskFetches)m).Host == speaker,
         [typeof(ExchangeItems)] = (m, speaker) => ((ExchangeItems)m).Region == speaker,
+        [typeof(ResultsLeft)] = (m, speaker) => ((ResultsLeft)m).Node.Region == speaker,
         [typeof(WorkingFilesMoved)] = (m, speaker) => ((WorkingFilesMoved)m).Node.Region == speaker,
         [typeof(RungsReached)] = (m, speaker) => ((RungsReached)m).Node.Region == speaker,
         [typeof(AttemptEnded)] = (m, speaker) => m is AttemptEnded ended && (ended.Node is { } node ? node.Region == speaker : ended.End.Cause != AttemptEndCause.Completed),

@@ -13,6 +13,7 @@ internal static class BuddyFiles
         SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
         ChangeSchedule { Spec: { } spec } change => [.. Of(spec, change.Id.Owner)],
         AttemptEnded ended => Results(ended.End),
+        ResultsLeft left => left.Outputs,
         WorkingFilesMoved moved => Stored(moved.Files),
         ExchangeItems ask => [.. RangeResults.FilesOf(ask.Exchange.Finished)],
         _ => [],

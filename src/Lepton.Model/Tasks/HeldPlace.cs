@@ -51,3 +51,14 @@ internal sealed record WorkingFilesMoved(
     [property: Id(0)] AttemptId Attempt,
     [property: Id(1)] NodeId Node,
     [property: Id(2)] ImmutableArray<ArtifactRef> Files) : Message;
+
+/// <summary>
+/// The region of a node to a task: what an attempt has uploaded, in case the task has declared it lost. Replies as
+/// <see cref="WorkingFilesMoved"/> does.
+/// </summary>
+[GenerateSerializer, Immutable, Alias("ResultsLeft")]
+internal sealed record ResultsLeft(
+    [property: Id(0)] AttemptId Attempt,
+    [property: Id(1)] NodeId Node,
+    [property: Id(2)] ImmutableArray<ArtifactRef> Outputs,
+    [property: Id(3)] string? Checkpoint) : Message;

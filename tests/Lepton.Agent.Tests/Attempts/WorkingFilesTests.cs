@@ -43,6 +43,19 @@ public sealed class WorkingFilesTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_saves_of_a_superseded_attempt_are_kept()
+    {
+        var assignment = Assignment("echo s >$CHECKPOINT_DIR/last.pt; echo m >model.pt; exec sleep 600", s_alone);
+        _bench.Host.Start(assignment);
+        await Within.So(() => File.Exists(_bench.InTask(assignment.Attempt, "work/model.pt")), "the model");
+
+        _bench.Host.Stop(assignment.Attempt, AttemptEndCause.Superseded, null);
+
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
+        Assert.Equal(["model.pt", "unsent-checkpoint/last.pt"], Names(end));
+    }
+
+    [Fact]
     public async Task Environments_outputs_and_checkpoints_are_left_out()
     {
         const string Script = """

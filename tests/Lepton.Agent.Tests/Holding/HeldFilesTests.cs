@@ -65,6 +65,19 @@ public sealed class HeldFilesTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_folder_of_an_attempt_stays_until_its_task_knows_of_its_outputs()
+    {
+        var told = await Run("echo model >$LEPTON_OUTPUT_DIR/m.pt");
+        Assert.Equal(told.Artifacts, _bench.Data.Recorded[_attempt]);
+        Assert.False(File.Exists(_bench.InTask(_attempt, "out/m.pt")));
+
+        _bench.Data.NoRecord = "the owner is away";
+        await Run("echo model >$LEPTON_OUTPUT_DIR/m.pt");
+
+        Assert.True(File.Exists(_bench.InTask(_attempt, "out/m.pt")));
+    }
+
+    [Fact]
     public async Task Uploads_that_were_swept_before_their_task_heard_of_them_are_sent_again()
     {
         _bench.Data.NoRecord = "the owner is away";

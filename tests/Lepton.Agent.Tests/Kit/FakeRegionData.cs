@@ -112,8 +112,9 @@ internal sealed class FakeRegionData : IRegionData
     public Task<HeldAnswer> AskHeld(HeldAsk ask, CancellationToken cancel)
     {
         Check();
-        var refusal = ask.Upload is not null ? NoSpace : ask.Files is not null ? NoRecord : null;
+        var refusal = ask.Upload is not null ? NoSpace : ask.Attempt is not null ? NoRecord : null;
         if (refusal is null && ask is { Attempt: { } attempt, Files: { } files }) Recorded[attempt] = files;
+        if (refusal is null && ask is { Attempt: { } ended, Outputs: { } outputs }) Recorded[ended] = outputs;
         var deleted = DeletedJobs.Intersect(ask.Jobs ?? []).Select(job => new DeletedJob(job, "deleted by ada"));
         return Task.FromResult(new HeldAnswer { Refusal = refusal, Deleted = [.. deleted] });
     }

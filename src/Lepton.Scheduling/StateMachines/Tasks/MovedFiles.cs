@@ -39,6 +39,29 @@ internal static class MovedFiles
         return row;
     }
 
+    /// <summary>It also gets its outputs and its last checkpoint, for downloads. No outcome changes.</summary>
+    public static TaskRow? Take(TaskRow? row, ResultsLeft left, TimeSpan retry, CallId call, Effects effects)
+    {
+        var run = row?.Attempts.OrEmpty().FirstOrDefault(one => one.Number == left.Attempt.Number);
+        var isOfNode = run is not null && run.Region == left.Node.Region && (run.Node ?? left.Node) == left.Node;
+        effects.Reply(call, isOfNode && run!.End is null ? new Busy(retry) : Ack.Done);
+        if (run is null && row?.Attempts.OrEmpty() is [var oldest, ..] && left.Attempt.Number < oldest.Number)
+        {
+            var outputs = left.Outputs.Select(output => output with { IsUndeclared = true });
+            effects.Save();
+            return row with { EarlierWorkingFiles = Newest([.. row.EarlierWorkingFiles.OrEmpty(), .. outputs]) };
+        }
+
+        // An end that its agent has reported names all of them already.
+        if (!isOfNode || run!.End is not { Artifacts.IsDefaultOrEmpty: true, CheckpointRef: null, LeftFiles: null } end
+            || end.Cause is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly) return row;
+        var set = row!.CheckpointsNewestFirst().Contains(left.Checkpoint) ? null : left.Checkpoint;
+        if (left.Outputs.IsEmpty && set is null) return row;
+        effects.Save();
+        var told = run with { End = end with { Artifacts = left.Outputs, LeftFiles = set } };
+        return row with { Attempts = row.Attempts.Replace(run, told) };
+    }
+
     /// <summary>The earlier working files of a record that drops its oldest attempt.</summary>
     public static ImmutableArray<ArtifactRef> WithOldest(TaskRow row) =>
         row.Attempts[0].End?.ForDownloads().ToList() is [_, ..] files

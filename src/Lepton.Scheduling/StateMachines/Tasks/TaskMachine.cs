@@ -95,6 +95,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case WorkingFilesMoved moved:
                 _row = MovedFiles.Take(_row, moved, settings.ResendFirst, call, effects);
                 break;
+            case ResultsLeft left: _row = MovedFiles.Take(_row, left, settings.ResendFirst, call, effects); break;
             case DescribeTask: effects.Reply(call, Describe()); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }

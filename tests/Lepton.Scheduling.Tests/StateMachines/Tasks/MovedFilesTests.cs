@@ -43,6 +43,26 @@ public sealed class MovedFilesTests
         Assert.Equal([s_stored], _task.RowAs<TaskRow>().EarlierWorkingFiles);
     }
 
+    [Fact]
+    public void An_attempt_that_was_declared_lost_gets_its_outputs_and_its_checkpoint_for_downloads()
+    {
+        var left = new ResultsLeft(Some.Attempt(), Some.N1, [s_stored], "us-east/cd");
+        _task.Ask(Some.Dispatch(node: Some.N1));
+        Assert.IsType<Busy>(_task.Ask(left));
+        End(1, AttemptEnd.Bare(AttemptEndCause.LeaseExpired, "", Some.End().EndedAt));
+        var before = _task.RowAs<TaskRow>();
+        _task.Ask(left with { Node = Some.N2 });
+        Assert.Empty(_task.RowAs<TaskRow>().Current!.End!.Artifacts);
+
+        Assert.Equal(Ack.Done, _task.Ask(left));
+        var (row, writes) = (_task.RowAs<TaskRow>(), _task.Writes);
+
+        Assert.Equal([s_stored], row.Current!.End!.Artifacts);
+        Assert.Equal(["us-east/cd"], row.SetsNotResumed());
+        Assert.Equal((before.Phase, 0), (row.Phase, row.CheckpointsNewestFirst().Count()));
+        Assert.Equal((Ack.Done, writes), (_task.Ask(left), _task.Writes));
+    }
+
     private void End(int number, AttemptEnd end) =>
         _task.Post(new AttemptEnded(new(Some.Task(), number), end, Some.N1));
 }
