@@ -88,7 +88,12 @@ public sealed class RegionHost : IAsyncDisposable
     /// <exception cref="IdentityRefusedException">It may not join.</exception>
     /// <exception cref="PortInUseException">A port is another process's.</exception>
     /// <exception cref="StoreUnavailableException">The region's folder cannot be made, or its file cannot be used: held by another process, corrupt, of a newer version.</exception>
-    public static async Task<RegionHost> Start(RegionConfiguration configuration, CancellationToken cancel)
+    public static Task<RegionHost> Start(RegionConfiguration configuration, CancellationToken cancel) =>
+        Start(configuration, static _ => { }, cancel);
+
+    /// <param name="replace">Puts other services, such as a clock, in the place of the region's own.</param>
+    internal static async Task<RegionHost> Start(
+        RegionConfiguration configuration, Action<IServiceCollection> replace, CancellationToken cancel)
     {
         if (RegionConfigurationValidator.Errors(configuration) is { Count: > 0 } errors) throw new ArgumentException(string.Join(Environment.NewLine, errors));
         RegionPorts.RequirePrivateAddress(configuration);
@@ -137,6 +142,7 @@ public sealed class RegionHost : IAsyncDisposable
         builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = ShutdownLimit);
         if (identity is not null) builder.Services.AddLeptonMachines(identity);
         AddRegion(builder, configuration, identity, turn?.Start ?? 0);
+        replace(builder.Services);
 
         WebApplication? app = null;
         try

@@ -51,7 +51,8 @@ internal static class AgentProcess
     private static readonly string[] s_needed = ["sleep", "grep"];
 
     /// <summary>Runs the agent to its end; returns the exit code of the process.</summary>
-    public static async Task<int> Run(AgentOptions options)
+    /// <param name="replace">Puts other parts, such as ones with other limits, in the place of its own.</param>
+    public static async Task<int> Run(AgentOptions options, Func<AgentParts, AgentParts>? replace = null)
     {
         using var memory = LibcMemory.KeepSmall();
         using var loggers = ConsoleLogs.Open(options.Verbose);
@@ -71,7 +72,7 @@ internal static class AgentProcess
             await using var health = await HealthEndpoint.Start(options.HealthPort);
             await using var cluster = options.Cluster is null ? null : new ClusterMember(options, log);
             if (cluster is not null) options = await cluster.Open();
-            var running = RunHolding(options, cluster, health, power, loggers, log);
+            var running = RunHolding(options, replace, cluster, health, power, loggers, log);
             return exitsAlone && await Task.WhenAny(running, poweredOff) == poweredOff ? CannotRun : await running;
         }
         catch (IdentityRefusedException refused)
@@ -89,6 +90,7 @@ internal static class AgentProcess
 
     private static async Task<int> RunHolding(
         AgentOptions options,
+        Func<AgentParts, AgentParts>? replace,
         ClusterMember? cluster,
         HealthEndpoint health,
         PowerOffWatch? power,
@@ -152,6 +154,7 @@ internal static class AgentProcess
             Cache = new(options.StateFolder, cacheLimits, clock, log),
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
         };
+        parts = replace?.Invoke(parts) ?? parts;
 
         var watched = (IContainerEngine?)engine ?? apptainer;
         var labels = options.Labels;

@@ -29,6 +29,9 @@ internal sealed class TcpBalancer : IAsyncDisposable
     /// <summary>May change the bytes of each read, in both directions, before they are passed on.</summary>
     public Action<Span<byte>>? Edit { get; init; }
 
+    /// <summary>Is awaited before any bytes are passed on.</summary>
+    public Func<Task> Hold { get; init; } = static () => Task.CompletedTask;
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -86,14 +89,17 @@ internal sealed class TcpBalancer : IAsyncDisposable
     {
         try
         {
+            to.GetStream().Socket.NoDelay = true;
             var buffer = new byte[64 << 10];
             while (await from.GetStream().ReadAsync(buffer, cancel) is > 0 and var count)
             {
+                await Hold();
                 Edit?.Invoke(buffer.AsSpan(0, count));
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, count), cancel);
             }
         }
-        catch (Exception over) when (over is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception over) when (over is IOException or OperationCanceledException or ObjectDisposedException
+            or InvalidOperationException or SocketException)
         {
             // The connection has ended.
         }
