@@ -30,7 +30,7 @@ public sealed class RegionSpeechTests
         typeof(TaskCopied), typeof(ClusterReport), typeof(Charge), typeof(UsageChanged), typeof(SenderGone),
         typeof(AskGrowth), typeof(RetireNode), typeof(LaunchMachine), typeof(ListMachines), typeof(TerminateMachine),
         typeof(RevokeMachine), typeof(DescribePools), typeof(SubmitScheduled), typeof(ExpireCopies),
-        typeof(NoteRent),
+        typeof(NoteRent), typeof(DiskMeasured),
     ];
 
     [Fact]

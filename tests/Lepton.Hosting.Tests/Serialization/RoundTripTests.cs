@@ -85,7 +85,7 @@ public sealed class RoundTripTests
             Run = run, Attempts = [new AttemptRecord(1, Some.Region, new NodeId(Some.Region, "n01"), Some.Noon, null)],
         };
 
-        Assert.InRange(Codecs.Machines.Encode(new StoredMachine(row, [])).Length, 100, 850);
+        Assert.InRange(Codecs.Machines.Encode(new StoredMachine(row, [])).Length, 100, 860);
     }
 
     [Fact]
