@@ -109,7 +109,7 @@ internal static class AgentProcess
         await using var way = await RegionWay.Open(options, loggers, CancellationToken.None);
         using var data = way.OpenData();
         using var series = way.OpenData(ofSeries: true);
-        var limits = new LogLimits().For(new DriveInfo(options.StateFolder).TotalSize);
+        var limits = new LogLimits();
         var cgroups = enforced.Cgroups;
         var policy = new TeamPolicy(options.Teams, options.StateFolder, log);
         var teams = await TeamGate.Open(options.Teams.Only, policy, way.JoinedWithSignIn);

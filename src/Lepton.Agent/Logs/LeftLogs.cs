@@ -24,7 +24,6 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
     private readonly Lock _gate = new();
     private readonly Queue<Left> _waiting = new();
     private int _senders;
-    private long _bytes;        // on disk, of all that are left
     private volatile bool _isStuck;     // the region takes none now
 
     /// <summary>What all logs of the agent share.</summary>
@@ -81,10 +80,7 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
 
     private void Add(AttemptId attempt, string file)
     {
-        var shipper = new LogShipper(attempt, file, data, Budget, limits);
-        var left = new Left(attempt, file, shipper) { Bytes = DiskUse.OfFile(file) };
-        _left[attempt] = left;
-        if (Interlocked.Add(ref _bytes, left.Bytes) > Most()) Shorten();
+        var left = _left[attempt] = new Left(attempt, ShipperOf(attempt, file));
         lock (_gate)
         {
             _waiting.Enqueue(left);
@@ -94,8 +90,6 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
 
         BackgroundTask.Run(Send);
     }
-
-    private long Most() => Math.Min(limits.LeftBytes, new DriveInfo(_folder).TotalSize / 10);
 
     private async Task Send()
     {
@@ -120,7 +114,6 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
     /// <summary>True when there is nothing left to do for it.</summary>
     private async Task<bool> Arrives(Left left)
     {
-        await left.Turn.WaitAsync();
         try
         {
             if (!_left.ContainsKey(left.Attempt)) return true;
@@ -142,60 +135,9 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
         {
             LogEvents.Refused(log, left.Attempt, refused.Message);
         }
-        finally
-        {
-            left.Turn.Release();
-        }
 
-        Remove(left);
+        if (_left.TryRemove(left.Attempt, out _)) left.Shipper.Remove();
         return true;
-    }
-
-    /// <summary>
-    /// All together take too much of the disk: of the oldest only beginning and end stay, and where that is not enough
-    /// they go.
-    /// </summary>
-    private void Shorten()
-    {
-        var enough = Most() / 4 * 3;
-        foreach (var whole in new[] { false, true })
-        {
-            foreach (var left in _left.Values.OrderBy(l => l.Since))
-            {
-                if (Interlocked.Read(ref _bytes) <= enough) return;
-                if ((!whole && left.Bytes <= limits.ShortBytes) || !left.Turn.Wait(0)) continue;
-                try
-                {
-                    if (whole) Drop(left);
-                    else Shorten(left);
-                }
-                finally
-                {
-                    left.Turn.Release();
-                }
-            }
-        }
-    }
-
-    private void Shorten(Left left)
-    {
-        left.Shipper.Shorten(limits.ShortBytes);
-        var now = DiskUse.OfFile(left.File);
-        Interlocked.Add(ref _bytes, now - left.Bytes);
-        left.Bytes = now;
-    }
-
-    private void Drop(Left left)
-    {
-        LogEvents.Dropped(log, left.Attempt);
-        Remove(left);
-    }
-
-    private void Remove(Left left)
-    {
-        if (!_left.TryRemove(left.Attempt, out _)) return;
-        Interlocked.Add(ref _bytes, -left.Bytes);
-        left.Shipper.Remove();
     }
 
     private static AttemptId? AttemptOf(string name)
@@ -208,14 +150,5 @@ internal sealed class LeftLogs(string stateFolder, IRegionData data, LogLimits l
             : null;
     }
 
-    private sealed record Left(AttemptId Attempt, string File, LogShipper Shipper)
-    {
-        /// <summary>A shipper has one caller at a time.</summary>
-        public SemaphoreSlim Turn { get; } = new(1);
-
-        public long Since { get; } = TimeProvider.System.GetTimestamp();
-
-        /// <summary>On disk.</summary>
-        public long Bytes { get; set; }
-    }
+    private sealed record Left(AttemptId Attempt, LogShipper Shipper);
 }

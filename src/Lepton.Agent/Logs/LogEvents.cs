@@ -8,7 +8,4 @@ internal static partial class LogEvents
 {
     [LoggerMessage(121, LogLevel.Warning, "The rest of the log of {Attempt} is dropped: {Why}")]
     public static partial void Refused(ILogger log, AttemptId attempt, string why);
-
-    [LoggerMessage(122, LogLevel.Warning, "The log of {Attempt} is dropped: too many logs wait for the region")]
-    public static partial void Dropped(ILogger log, AttemptId attempt);
 }

@@ -23,17 +23,8 @@ internal sealed record LogLimits
     /// </summary>
     public long HurriedBytes { get; init; } = 16L * 1024 * 1024;
 
-    /// <summary>
-    /// Bytes on disk that logs of ended attempts may take while they wait for their region; beyond that the oldest are
-    /// shortened.
-    /// </summary>
-    public long LeftBytes { get; init; } = 4L * 1024 * 1024 * 1024;
-
     /// <summary>Bytes of an ended attempt's log that are sent before other such logs get their turn.</summary>
     public long TurnBytes { get; init; } = 4L * 1024 * 1024;
-
-    /// <summary>What stays of a log that is shortened so.</summary>
-    public long ShortBytes { get; init; } = 128 * 1024;
 
     /// <summary>How often a log is looked at.</summary>
     public TimeSpan LookEvery { get; init; } = TimeSpan.FromMilliseconds(250);
@@ -48,8 +39,4 @@ internal sealed record LogLimits
 
     /// <summary>Before a region that did not take a log of an ended attempt is asked again.</summary>
     public TimeSpan AskAgain { get; init; } = TimeSpan.FromSeconds(1);
-
-    /// <summary>The limits for a disk of this size, of which one log takes a tenth or 256 MiB.</summary>
-    public LogLimits For(long diskBytes) =>
-        this with { WaitingBytes = Math.Clamp(diskBytes / 10, 256L * 1024 * 1024, WaitingBytes) };
 }

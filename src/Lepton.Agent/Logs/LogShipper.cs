@@ -139,14 +139,6 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
         }
     }
 
-    /// <summary>Leaves out the middle of what waits, so that no more than this is left.</summary>
-    public void Shorten(long most)
-    {
-        ReadState();
-        using var file = Open();
-        if (file is not null) LeaveOut(file, most, most / 2);
-    }
-
     private void ReadState()
     {
         if (_stateIsRead) return;

@@ -1,6 +1,5 @@
 using Lepton.Agent.Logs;
 using Lepton.Agent.Tests.Kit;
-using Lepton.Linux;
 using Lepton.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -64,12 +63,12 @@ public sealed class LeftLogsTests
     }
 
     [Fact]
-    public async Task Many_long_logs_take_no_more_of_the_disk_than_they_may_and_keep_their_ends()
+    public async Task Many_long_logs_wait_whole()
     {
         const int Count = 8, Bytes = 1 << 20;
         var folder = Directory.CreateTempSubdirectory("lepton-left-").FullName;
         var region = new FakeRegionData { Away = true };
-        var limits = s_impatient with { LeftBytes = 3 * Bytes, ShortBytes = 64 << 10, HeadBytes = 4096, BytesPerSecond = int.MaxValue };
+        var limits = s_impatient with { HeadBytes = 4096, BytesPerSecond = int.MaxValue };
         var logs = new LeftLogs(folder, region, limits, NullLogger.Instance);
         var attempts = Enumerable.Range(0, Count).Select(i => new AttemptId(new TaskId(new JobId(FakeRegionData.Region, "J"), i), 1)).ToList();
         foreach (var attempt in attempts)
@@ -77,7 +76,6 @@ public sealed class LeftLogsTests
             var file = Path.Combine(folder, "log");
             await File.WriteAllTextAsync(file, $"begin {attempt}\n{new string('x', Bytes)}\nend {attempt}\n", TestContext.Current.CancellationToken);
             logs.Take(attempt, file);
-            Assert.InRange(DiskUse.Below(folder), 0, limits.LeftBytes);
         }
 
         region.Away = false;
@@ -85,8 +83,7 @@ public sealed class LeftLogsTests
         foreach (var attempt in attempts)
         {
             await Within.So(() => region.IsComplete(attempt), $"the log of {attempt} has ended");
-            Assert.StartsWith($"begin {attempt}\nxxx", region.Log(attempt), StringComparison.Ordinal);
-            Assert.EndsWith($"xxx\nend {attempt}\n", region.Log(attempt), StringComparison.Ordinal);
+            Assert.Equal($"begin {attempt}\n{new string('x', Bytes)}\nend {attempt}\n", region.Log(attempt));
         }
 
         await logs.Settled(CancellationToken.None);
