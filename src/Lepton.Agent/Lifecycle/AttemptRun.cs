@@ -417,7 +417,10 @@ internal sealed class AttemptRun(
         isOrderly = isOrderly && (exit == 0 || !health.HadDiskFault(startedAt));
         lock (_gate)
         {
-            copies.Insists = (_stop?.Cause ?? end.Cause) is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly;
+            // To cancel a workspace is how its user ends the day.
+            var cause = _stop?.Cause ?? end.Cause;
+            copies.Insists = cause is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly
+                || (cause == AttemptEndCause.Cancelled && isOrderly && assignment.Run.Template.IsWorkspace());
         }
 
         await checkpoints.Exited(end, isOrderly);

@@ -36,7 +36,9 @@ internal sealed class WorkingFiles(Assignment assignment, AttemptFolder folder, 
             folder.WhyItGoes = WhyDeleted.NotKept;
         }
 
-        var work = KeepsWork ? LeftList.OfWork(folder) : LeftList.None;
+        // The launcher of a workspace or notebook saves last of all, and then exits with one of these codes.
+        var isUnsaved = Template.IsInteractive() && !assignment.Run.IsSetupOnly && end.ExitCode is not (0 or 143);
+        var work = KeepsWork || isUnsaved ? LeftList.OfWork(folder) : LeftList.None;
         var unsent = folder.Unsent.ToHashSet(StringComparer.Ordinal);
         var left = unsent.Count == 0 ? LeftList.None : LeftList.OfOutputs(folder, Template);
         var files = await Sorted(HeldFile.Out, folder.Out, [.. left.Entries.Where(one => unsent.Contains(one.Name))]);

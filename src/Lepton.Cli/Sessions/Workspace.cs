@@ -73,8 +73,18 @@ internal sealed class Workspace(CommandContext context, string name)
         var accepted = await Submitting.Judged(() => context.Lepton.RetryJobAsync(ended, options, context.Cancel));
         context.Submitted(accepted.Job);
         context.Print.Note($"{accepted.Job} accepted  {name}");
-        context.Print.Note(accepted.Resumed > 0 ? $"  It has the files of {ended}." : $"  {ended} has left no files.");
-        await LeftOutFiles.Tell(context, ended);
+        var task = await context.Lepton.GetTaskAsync(ended, context.Cancel);
+        if (task.WorkingFiles is { IsDefaultOrEmpty: false })
+        {
+            context.Print.Warn($"it lacks files that {ended} could not save in time: lepton download {ended}");
+        }
+        else
+        {
+            context.Print.Note(
+                accepted.Resumed > 0 ? $"  It has the files of {ended}." : $"  {ended} has left no files.");
+        }
+
+        if (context.Print.ForPeople) await LeftOutFiles.Tell(context, task);
         return accepted.Job;
     }
 

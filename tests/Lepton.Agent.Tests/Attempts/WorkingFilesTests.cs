@@ -114,6 +114,17 @@ public sealed class WorkingFilesTests : IAsyncDisposable
         Assert.StartsWith("may hold a secret: kaggle.json, tls.key; ", end.WorkingFilesNote, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("exit 143", 0)]
+    [InlineData("kill -KILL $$", 1)]
+    public async Task A_workspace_has_working_files_only_if_its_launcher_could_not_save(string last, int files)
+    {
+        var end = await Run(
+            $"echo n >notes.txt; {last}", task => task with { Labels = task.Labels.Add("lepton.dev/interactive", "") });
+
+        Assert.Equal(files, Names(end).Length);
+    }
+
     [Fact]
     public async Task Many_files_are_named_by_a_list()
     {
