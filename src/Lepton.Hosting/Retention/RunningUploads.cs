@@ -29,9 +29,11 @@ internal sealed class RunningUploads
     }
 
     /// <summary>Whether an attempt that ran at the file's last use has not reported its end.</summary>
-    public bool MayBeOfAny(BlobInfo blob) =>
-        blob.UsedAt >= _runningSince || _ofLostNodes.Exists(run => run.From <= blob.UsedAt && blob.UsedAt <= run.To);
+    public bool MayBeOfAny(BlobInfo blob) => blob.UsedAt >= _runningSince || MayBeOfLost(blob);
 
-    /// <summary>Whether an attempt that had exited by then still uploads.</summary>
-    public bool MayBeOfEnding(BlobInfo blob) => blob.UsedAt >= _endingSince;
+    /// <summary>Whether an attempt that had exited by then still uploads, or may yet return with its node.</summary>
+    public bool MayBeOfEnding(BlobInfo blob) => blob.UsedAt >= _endingSince || MayBeOfLost(blob);
+
+    private bool MayBeOfLost(BlobInfo blob) =>
+        _ofLostNodes.Exists(run => run.From <= blob.UsedAt && blob.UsedAt <= run.To);
 }

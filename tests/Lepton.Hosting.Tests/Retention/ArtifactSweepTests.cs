@@ -122,6 +122,17 @@ public sealed class ArtifactSweepTests : IDisposable
     }
 
     [Fact]
+    public async Task A_checkpoint_that_a_lost_node_may_yet_report_is_not_taken_for_replaced()
+    {
+        _artifacts.NoteCheckpoint(await Put("its last save"));
+        var node = (NodeRow)Running(hasExited: false).Row;
+        var lost = node with { Grants = [], Expired = node.Grants, ChangedAt = DateTimeOffset.MaxValue };
+        await Write(new StoredMachine(lost, []));
+
+        Assert.Equal(0, await Sweep());
+    }
+
+    [Fact]
     public async Task A_full_disk_gets_back_at_once_what_can_be_made_again()
     {
         _time.SetUtcNow(Some.Noon.AddHours(-2));
