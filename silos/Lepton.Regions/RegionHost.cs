@@ -391,6 +391,7 @@ public sealed class RegionHost : IAsyncDisposable
         builder.Host.UseOrleans(silo =>
         {
             silo.UseLeptonCluster(configuration, identity, start);
+            silo.Services.AddKeyedSingleton<TimeProvider, SteadyClock>(TimeProviderNames.ActivationManagement);
             if (configuration.Cluster is not null)
             {
                 OtherSilos.Announce(silo, configuration.Http.Port, RegionGateways.Metadata(configuration));
