@@ -97,6 +97,8 @@ internal sealed class Batch : IAsyncDisposable
     {
         IEnumerable<SeedJob> Those(Timing timing) => jobs.Where(job => job.Plan.Timing == timing);
 
+        // The operator keeps up with what the jobs store.
+        foreach (var silo in Fleet.Silos) Fleet.Reset(silo.Disk);
         await Each(jobs, job => job.Start());
         await Each(Those(Timing.Before), job => job.End());
         List<Task> open = [Each(Those(Timing.JustBefore), job => job.End())];

@@ -3,7 +3,7 @@ namespace Lepton.Conservation.Tests.Drawing;
 /// <summary>The numbers that decide where a file lies. Seeds draw sizes and counts on both sides of each.</summary>
 internal static class Limits
 {
-    public const long SiloDiskBytes = 128 << 20, NodeDiskBytes = 64 << 20;
+    public const long SiloDiskBytes = 256 << 20, NodeDiskBytes = 64 << 20;
 
     /// <summary>The working files that go with the end of an attempt, and those in one later upload.</summary>
     public const int UploadedBytes = 128 << 10, UploadedFiles = 8;
@@ -12,5 +12,6 @@ internal static class Limits
     public const int WorkingFilesInRecord = 5, OutputsInRecord = 256;
 
     /// <summary>For so long after its upload, a file stays although no record names it.</summary>
-    public static readonly TimeSpan FreshArtifacts = TimeSpan.FromSeconds(2);
+    /// <remarks>As in the product, a silent node is declared lost sooner.</remarks>
+    public static readonly TimeSpan FreshArtifacts = TimeSpan.FromSeconds(10);
 }

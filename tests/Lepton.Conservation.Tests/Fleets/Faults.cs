@@ -51,6 +51,10 @@ internal sealed class Faults(SmallFleet fleet)
                 {
                     await silo.Sweep();
                     if (fault.Victim % 4 >= 2) silo.Clock.Jump(-s_jumps[fault.Degree]);
+
+                    // A step back stretches the pause before a retry, so that time passes.
+                    var waiting = await Patiently.Ask(() => silo.Lepton.ListTasksAsync(new() { States = ["pending"] }));
+                    if (waiting.Items.Any(task => task.Attempt > 0)) silo.Clock.Jump(s_jumps[fault.Degree].Duration());
                 };
         }
     }

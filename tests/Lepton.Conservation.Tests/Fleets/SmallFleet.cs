@@ -63,7 +63,7 @@ internal sealed class SmallFleet(BatchPlan plan, string folder) : IAsyncDisposab
     public void Reset(SmallDisk disk)
     {
         disk.Free();
-        if (plan.IsCrowded) disk.Fill(plan.HasWest ? 24 : 35);
+        if (plan.IsCrowded) disk.Fill(plan.HasPool ? 35 : 24);
     }
 
     public async Task AddNode(string region)

@@ -16,8 +16,8 @@ internal sealed class Excuses(SmallFleet fleet, SeedJob job)
             : answer.Contains("deleted by", StringComparison.Ordinal) && job.Ordered == Deletes.Job;
 
     /// <summary>A person or the size rule has deleted that part of the job, and its record says so.</summary>
-    public bool IsDeleted(PlainFile file, JobDetail record) => (record.Deleted ?? []).Any(deletion =>
-        (deletion.Part == "files" || (deletion.Part, file.Area) is ("workingFiles", PlainFolder.Work))
+    public bool IsDeleted(PlainFile file, TaskDetail task, JobDetail record) => (record.Deleted ?? []).Any(deletion =>
+        (deletion.Part == "files" || (deletion.Part == "workingFiles" && IsWorkingFile(file, task)))
         && (deletion.By == SizeRule
             ? fleet.Plan.Rule == Rule.Size
             : deletion.Part == "workingFiles" && job.Ordered == Deletes.WorkingFiles));
@@ -32,4 +32,9 @@ internal sealed class Excuses(SmallFleet fleet, SeedJob job)
             && task.WorkingFilesNote?.Contains($"lost with {file.Writer.Node}", StringComparison.Ordinal) == true
             && (file.Area == PlainFolder.Work
                 || task.Attempts.Any(one => one.Number == file.Writer.Attempt && one.End != "Completed")));
+
+    /// <summary>So are the files that an unsuccessful attempt could not send, if its status says so.</summary>
+    private static bool IsWorkingFile(PlainFile file, TaskDetail task) => file.Area == PlainFolder.Work
+        || task.Attempts.Any(one => one.Number == file.Writer.Attempt && one.End != "Completed"
+            && one.Message?.Contains("were not sent as working files", StringComparison.Ordinal) == true);
 }

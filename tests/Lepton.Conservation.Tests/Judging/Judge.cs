@@ -15,6 +15,8 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
     private Shell _download = new(0, "");
     private bool _isFinal;
 
+    private string Unsaved => $"{_got}/.unsaved";
+
     /// <summary>While a fault lasts a download may fail. One that reports success must be whole.</summary>
     public async Task<List<Loss>> Early()
     {
@@ -28,6 +30,9 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
         _isFinal = true;
         if (job.Plan.Kind == Kind.Workspace) _download = await job.ContinueWorkspace(_got);
         else _download = await Fetch("download", job.Id, "-o", _got);
+
+        // Files that a workspace could not save count only if its user is told where they are.
+        if (job.HasUnsavedFiles) await Fetch("download", job.Id, "-o", Unsaved);
         return await Compare();
     }
 
@@ -70,7 +75,7 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
             var at = job.Tasks.Count == 1 ? _got : $"{_got}/{task.Index}";
             foreach (var file in plain.Files())
             {
-                if (_excuses.IsDeleted(file, record) || _excuses.IsLost(file, task)) continue;
+                if (_excuses.IsDeleted(file, task, record) || _excuses.IsLost(file, task)) continue;
                 if (await IsThere(file, at)) continue;
                 var how = PlainFolder.Read($"{at}/{file.Name}") is null ? "is missing" : "has other bytes";
                 losses.Add(Loss.Of(file, file.Writer == last, how));
@@ -89,7 +94,7 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
         bool IsIn(string folder) => PlainFolder.Read($"{folder}/{file.Name}") is { } got && got.SequenceEqual(content);
 
         // One download holds several of a task's folders, so a name that is taken moves aside.
-        if (IsIn(at)) return true;
+        if (IsIn(at) || IsIn(Unsaved) || IsIn($"{Unsaved}/unsent-checkpoint/files")) return true;
         if (file.Area == PlainFolder.Work) return IsIn($"{at}/working-folder") || IsIn($"{at}/work");
         if (file.Area == PlainFolder.Out) return false;
         if (IsIn($"{at}/unsent-checkpoint")) return true;

@@ -43,6 +43,9 @@ internal sealed class SeedJob : IDisposable
     /// <summary>What its user has asked to delete.</summary>
     public Deletes Ordered { get; private set; }
 
+    /// <summary>When its workspace was continued, its user was told to download files that it lacks.</summary>
+    public bool HasUnsavedFiles { get; private set; }
+
     private HttpLepton Lepton => _fleet.Lepton;
 
     /// <summary>Completes when the programs of its first step have written their files.</summary>
@@ -86,6 +89,7 @@ internal sealed class SeedJob : IDisposable
     {
         var continued = await _fleet.Run("dev", Plan.Name);
         if (continued.Exit != 0) return continued;
+        HasUnsavedFiles |= continued.Said.Contains($"lepton download {Id}", StringComparison.Ordinal);
         var live = await Patiently.Ask(() => Lepton.ListJobsAsync(new() { Name = Plan.Name, LiveOnly = true }));
         var copied = await _fleet.Run("exec", live.Items[0].Id, "--", "cp", "-a", ".", folder);
         await Cancel(live.Items[0].Id, force: false);
