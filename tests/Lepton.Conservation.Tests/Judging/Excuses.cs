@@ -33,8 +33,9 @@ internal sealed class Excuses(SmallFleet fleet, SeedJob job)
             && (file.Area == PlainFolder.Work
                 || task.Attempts.Any(one => one.Number == file.Writer.Attempt && one.End != "Completed")));
 
-    /// <summary>So are the files that an unsuccessful attempt could not send, if its status says so.</summary>
+    /// <summary>So is what an attempt could not send. Its status says so, unless it was declared lost.</summary>
     private static bool IsWorkingFile(PlainFile file, TaskDetail task) => file.Area == PlainFolder.Work
         || task.Attempts.Any(one => one.Number == file.Writer.Attempt && one.End != "Completed"
-            && one.Message?.Contains("were not sent as working files", StringComparison.Ordinal) == true);
+            && (one.End is "NodeLost" or "LeaseExpired"
+                || one.Message?.Contains("were not sent as working files", StringComparison.Ordinal) == true));
 }

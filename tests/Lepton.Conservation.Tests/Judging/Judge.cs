@@ -76,7 +76,7 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
             foreach (var file in plain.Files())
             {
                 if (_excuses.IsDeleted(file, task, record) || _excuses.IsLost(file, task)) continue;
-                if (await IsThere(file, at)) continue;
+                if (await IsThere(file, at) || IsReplacedByFinalSave(file, last, at)) continue;
                 var how = PlainFolder.Read($"{at}/{file.Name}") is null ? "is missing" : "has other bytes";
                 losses.Add(Loss.Of(file, file.Writer == last, how));
             }
@@ -109,6 +109,12 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
 
         return false;
     }
+
+    /// <summary>A final checkpoint folder becomes outputs, and so replaces those of earlier attempts.</summary>
+    private static bool IsReplacedByFinalSave(PlainFile file, Run last, string at) =>
+        file.Area == PlainFolder.Out && file.Writer != last
+        && PlainFolder.Read($"{last.Files}/{PlainFolder.Checkpoint}/{file.Name}") is { } save
+        && PlainFolder.Read($"{at}/{file.Name}") is { } got && got.SequenceEqual(save);
 
     private async Task<List<Loss>> LostLogs(PlainFolder plain, TaskDetail task)
     {
