@@ -29,7 +29,7 @@ internal static class KeptVerb
     [
         "jobs", "jobs?sort=-submitted", "jobs?live=true", "jobs?state=failed", "jobs?name=other",
         "jobs?filter=-label:lepton.dev/service=*", "tasks", "tasks?state=pending&sort=submitted", "events", "nodes",
-        "services", "schedules", "queues",
+        "services", "schedules", "queues", "storage",
     ];
 
     public static Command Create()
@@ -77,6 +77,13 @@ internal static class KeptVerb
         await region.Stop(0);
         region.KillAgent(0);
         await PastWork.Copy(RegionConfigurationFile.Read(region.PathOf("silo-0.yaml")), jobs - 1, 100, cancel);
+
+        // A region adds up what its jobs store as they end. These have ended behind its back.
+        File.Delete(region.PathOf("data/storage-sums"));
+        region.StartSilo(0);
+        await region.Until(
+            async () => (await region.Clients[0].GetStorageAsync(cancel: cancel)).Missing is null, cancel);
+        await region.Stop(0);
     }
 
     private static async Task<List<Measured>> Measure(OneRegion region, CancellationToken cancel)
