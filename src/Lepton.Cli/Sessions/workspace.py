@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import hashlib
 import os
 import re
@@ -60,7 +59,9 @@ def is_gpu_busy() -> bool:
     names = [name for name in os.environ.get("CUDA_VISIBLE_DEVICES", "").split(",") if name]
     names += os.environ.get("LEPTON_DEVICES", "").split(",")
     gpus = {name for name in names if name.startswith("GPU-")}
-    with contextlib.suppress(OSError):
+    with contextlib.suppress(OSError, ImportError):
+        import ctypes  # The Python of a small image may lack it.
+
         if not gpus or (driver := ctypes.CDLL("libnvidia-ml.so.1")).nvmlInit_v2():
             return False
         try:
