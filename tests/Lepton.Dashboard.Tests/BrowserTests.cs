@@ -97,7 +97,10 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
             """;
 
         private static readonly string[] s_fleet =
-            ["--regions", "us-east", "--nodes", "2", "--cpus", "4", "--devices", "emulated:8xH100", "--no-sample"];
+        [
+            "--regions", "us-east", "--nodes", "2", "--cpus", "4", "--devices", "emulated:8xH100", "--no-sample",
+            "--retain", "7d",
+        ];
 
         private readonly Lazy<Task> _beginning;
         private Fleet? _fleet;
