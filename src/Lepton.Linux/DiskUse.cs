@@ -12,11 +12,16 @@ public readonly record struct OpenFile(string Path, ulong Device, ulong Inode, l
 public static partial class DiskUse
 {
     private const int AtWorkingFolder = -100;
+    private const int NotThroughLinks = 0x100;
     private const uint BasicFields = 0x7ff;
     private const int BlockBytes = 512;
     private const ushort KindOfFile = 0xf000;
     private const ushort RegularFile = 0x8000;
     private const string Removed = " (deleted)";
+
+    /// <summary>Bytes that a file takes; 0 when it is not there.</summary>
+    public static long OfFile(string path) =>
+        Look(path, NotThroughLinks) is { } found ? (long)found.Blocks * BlockBytes : 0;
 
     /// <summary>
     /// Bytes that all files below a folder take; what cannot be read counts nothing. Links are not followed.

@@ -236,6 +236,8 @@ SAME(3 * sizeof(long), offsetof(struct msghdr, msg_iovlen))
 SAME(4 * sizeof(long), offsetof(struct msghdr, msg_control))
 SAME(5 * sizeof(long), offsetof(struct msghdr, msg_controllen))
 SAME(7 * sizeof(long), sizeof(struct msghdr))
+OWN(FolderWalk_CopiesAtMost)
+
 OWN(GuardLine_MostDescriptors)
 
 SAME(LibcMemory_ArenaMax, M_ARENA_MAX)
