@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Lepton.Api.Errors;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -39,6 +40,7 @@ internal static class JobEndpoints
                 + "With resume=true, tasks resume from their checkpoints; the default is the value of failed. "
                 + "With task=INDEX only that task runs, and the steps that it depends on are taken over. "
                 + "Each set changes a field of the spec first, as in set=timeLimit=2h. "
+                + "With set=-, the body has the changes, as a JSON list of strings. "
                 + "Answers once the new job is durable. Repeating with the same Idempotency-Key meets the same job.")
             .Takes("failed", "resume", "set", "task")
             .Produces<SubmitAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415, 422);
@@ -102,6 +104,7 @@ internal static class JobEndpoints
         ILepton lepton,
         CancellationToken cancel)
     {
+        if (changes is ["-"]) changes = ChangesIn(await BodyReader.ReadJson(response.HttpContext.Request, cancel));
         var options = new RetryOptions(failed ?? false, idempotencyKey)
         {
             Changes = [.. changes ?? []], Resume = resume, Task = task,
@@ -111,6 +114,22 @@ internal static class JobEndpoints
         if (accepted.Replayed) response.Headers[LeptonHeaders.IdempotentReplayed] = "true";
         response.Headers.Location = $"{LeptonApi.Prefix}/jobs/{accepted.Job}";
         return Results.Json(accepted, LeptonJson.Default.SubmitAccepted, statusCode: StatusCodes.Status202Accepted);
+    }
+
+    private static string[] ChangesIn(string body)
+    {
+        try
+        {
+            using var list = JsonDocument.Parse(body);
+            return [.. list.RootElement.EnumerateArray().Select(change => change.GetString() ?? "")];
+        }
+        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"With set=-, the body must be a list of strings. {wrong.Message}",
+                """For example ["timeLimit=2h"].""");
+        }
     }
 
     private static async Task<IResult> Keep(string id, bool keep, ILepton lepton, CancellationToken cancel) =>

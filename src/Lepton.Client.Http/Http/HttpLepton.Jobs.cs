@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json.Nodes;
 using Lepton.Client.Http;
 using Lepton.Client.Wire;
 
@@ -172,8 +173,12 @@ public sealed partial class HttpLepton
         var query = new Query($"api/v1/jobs/{Query.Segments(id)}:retry").With("failed", options.OnlyFailed)
             .With("task", options.Task);
         if (options.Resume is { } resume) query.With("resume", resume ? "true" : "false");
-        var path = options.Changes.Aggregate(query, (all, change) => all.With("set", change)).ToString();
-        return await Read(() => Post(path, "{}", key, options.TraceParent), LeptonJson.Default.SubmitAccepted, cancel);
+
+        // Servers and proxies refuse a URL of more than 8 KiB.
+        var isLong = options.Changes.Sum(change => Uri.EscapeDataString(change).Length) > 4_000;
+        var path = (isLong ? ["-"] : options.Changes).Aggregate(query, (all, one) => all.With("set", one)).ToString();
+        var body = isLong ? new JsonArray([.. options.Changes.Select(one => (JsonNode)one)]).ToJsonString() : "{}";
+        return await Read(() => Post(path, body, key, options.TraceParent), LeptonJson.Default.SubmitAccepted, cancel);
     }
 
     public Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default) =>

@@ -22,6 +22,21 @@ public sealed class SubmitTests
     }
 
     [Fact]
+    public async Task A_retry_takes_changes_that_are_longer_than_a_URL()
+    {
+        await using var server = await ApiServer.Start();
+        string[] changes = [$"run.script={new string('ä', 20_000)}", "timeLimit=2h"];
+        var options = new RetryOptions(IdempotencyKey: "key") { Changes = [.. changes] };
+
+        await new HttpLepton(server.Address)
+            .RetryJobAsync("us-east.01AAA", options, TestContext.Current.CancellationToken);
+        var (wrong, _) = await server.Ask(HttpMethod.Post, "/api/v1/jobs/us-east.01AAA:retry?set=-", "{}");
+
+        Assert.Equal(changes, Assert.Single(server.Lepton.Retries).Options.Changes);
+        Assert.Equal(400, (int)wrong.StatusCode);
+    }
+
+    [Fact]
     public async Task A_dry_run_answers_200_with_the_outlook_and_submits_nothing()
     {
         await using var server = await ApiServer.Start();
