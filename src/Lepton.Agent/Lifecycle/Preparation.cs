@@ -65,7 +65,7 @@ internal sealed class Preparation(
             ?? (name == "checkpoint" ? volumes.Checkpoint : volumes.PathOf(name))
             ?? Value(name, run, input);
         string Expand(string text) => Placeholders.Expand(text, ValueOf);
-        var command = run.Template.Command.Select(WithoutLimits).Select(Expand).ToList();
+        var command = run.Template.Command.Select(Expand).ToList();
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         if (!run.IsSetupOnly) command = BatchScript.Wrap(command, folder);
         command.AddRange(await ResumeArgs(volumes, restore, ValueOf).WaitAsync(cancel));
@@ -120,11 +120,6 @@ internal sealed class Preparation(
         await Images.Get(assignment, Placeholders.Expand(image, volumes.PathOf), cancel);
         return true;
     }
-
-    /// <summary>A workspace keeps its first launcher for life, and that of 0.6.0 drops what exceeds these.</summary>
-    private string WithoutLimits(string script) => assignment.Run.Template.IsInteractive()
-        ? script.Replace("LARGE = 4 << 30, 20_000,", "LARGE = 1 << 62, 1 << 62,", StringComparison.Ordinal)
-        : script;
 
     /// <summary>Only restored files count, not those that came with the job. A volume counts as it is.</summary>
     private async Task<List<string>> ResumeArgs(TaskVolumes volumes, string? restored, Func<string, string?> valueOf)

@@ -1,6 +1,8 @@
+using System.Text.Json;
 using Lepton.Cli.Running;
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.Specs;
 
 namespace Lepton.Cli.Sessions;
 
@@ -68,6 +70,14 @@ internal sealed class Workspace(CommandContext context, string name)
     public async Task<string> Continue(string ended, TimeSpan? idle, string[] changes)
     {
         if (idle is not null) changes = [$"run.env.{Launchers.IdleVariable(IdleSeconds, idle)}", .. changes];
+
+        // The launcher decides which files are kept, so each start gets today's.
+        var spec = (await context.Lepton.GetJobAsync(ended, context.Cancel)).Spec;
+        if (SpecReader.Read(spec, SpecFormat.Detect, SpecContext.None).Document?.Run?.Script != Script)
+        {
+            changes = [$"run.script=\"{JsonEncodedText.Encode(Script)}\"", .. changes];
+        }
+
         // Under this key, two commands at the same time start one job.
         var options = new RetryOptions { Resume = true, Changes = [.. changes], IdempotencyKey = $"dev-{ended}" };
         var accepted = await Submitting.Judged(() => context.Lepton.RetryJobAsync(ended, options, context.Cancel));
