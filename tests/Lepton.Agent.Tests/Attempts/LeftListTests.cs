@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Lepton.Agent.Attempts;
 using Lepton.Linux;
+using Lepton.Tests.Shared;
 
 namespace Lepton.Agent.Tests.Attempts;
 
@@ -41,6 +42,55 @@ public sealed class LeftListTests : IDisposable
             "can be made again: .venv/, a/__pycache__/, conda/, exp/lib, exp/pyvenv.cfg, target/; "
             + "a pipe, socket or device: pipe",
             left.Note);
+    }
+
+    /// <summary>The agent cannot see inside an image, so a launcher lists the folder of a workspace.</summary>
+    [Fact]
+    [IntegrationTier]
+    public async Task The_launcher_of_a_workspace_lists_the_same_as_the_agent()
+    {
+        string[] folders =
+        [
+            "data", ".hidden", "cache", ".cache", "pip", "uv", "huggingface", "hub", "node_modules", "__pycache__",
+            "lib", "bin", "conda-meta", "models--a", "blobs", "snapshots", ".local", "a b",
+        ];
+        string[] files = ["model.pt", ".zarray", "größe", "notes", "pyvenv.cfg", "CACHEDIR.TAG", ".gitignore"];
+        var dice = new Random(7);
+        for (var i = 0; i < 3_000; i++)
+        {
+            var folder = Path.Join([_folder.Work, $"{i / 6}", .. dice.GetItems(folders, dice.Next(4))]);
+            var file = Path.Join(Directory.CreateDirectory(folder).FullName, files[dice.Next(files.Length)]);
+            File.Delete(file);
+            if (dice.Next(6) > 0) await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
+            else File.CreateSymbolicLink(file, dice.GetItems([$"{_folder.Work}/0", "../x", "/nowhere"], 1)[0]);
+        }
+
+        const string Listing = """
+            import changes, stat
+            left_out = {}
+            for name, entry in changes.scan(left_out).items():
+                if not stat.S_ISDIR(entry.mode): print(name + (f">{entry.link}" if entry.link else ""))
+            for name in left_out: print("without", name)
+            """;
+        using var launcher = Process.Start(new ProcessStartInfo("python3", ["-B", "-X", "utf8", "-c", Listing])
+        {
+            WorkingDirectory = _folder.Work,
+            RedirectStandardOutput = true,
+            Environment =
+            {
+                ["PYTHONPATH"] =
+                    $"{RepositoryRoot.PathOf("src/Lepton.Cli/Sessions")}:{RepositoryRoot.PathOf("src/python")}",
+                ["LEPTON_OUTPUT_DIR"] = _folder.Out,
+                ["CHECKPOINT_DIR"] = _folder.Checkpoint,
+            },
+        })!;
+        var theirs = await launcher.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+
+        var ours = LeftList.OfWork(_folder);
+        Assert.True(ours is { Entries.Count: > 500, LeftOut.Count: > 500 }, "Both sides of the rules are drawn.");
+        Assert.Equal(
+            Shown(ours).Concat(ours.LeftOut.Select(one => $"without {one.Name}")).Order(StringComparer.Ordinal),
+            theirs.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));
     }
 
     [Fact]
