@@ -88,6 +88,11 @@ internal sealed class Workspace(CommandContext context, string name)
         {
             context.Print.Warn($"it lacks files that {ended} could not save in time: lepton download {ended}");
         }
+        else if (task.Attempts is [.., { End: "LeaseExpired" or "NodeLost", Node: { } node }])
+        {
+            context.Print.Warn($"it may lack the last changes, because {node} stopped answering. "
+                + $"What that node sends later is listed by: lepton status {ended}, lepton checkpoints {ended}");
+        }
         else
         {
             context.Print.Note(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Tasks;
 using Lepton.Scheduling.Queueing;
 
 namespace Lepton.Scheduling.StateMachines.Jobs;
@@ -51,7 +52,7 @@ public sealed class RetryPlan
         if (_spec.GroupOf(index).Template.IsGang) _memberSets[index] = new(CheckpointStep.Of(row), SetSpan.Of(row));
         if (row.Phase != TaskPhase.Succeeded)
         {
-            if (row.NewestCheckpoint() is { } checkpoint) _checkpoints[index] = checkpoint;
+            if ((LateSave(row) ?? row.NewestCheckpoint()) is { } checkpoint) _checkpoints[index] = checkpoint;
             return;
         }
 
@@ -151,6 +152,10 @@ public sealed class RetryPlan
             else _checkpoints.Remove(first + member);
         }
     }
+
+    /// <summary>The last save of a workspace, if its node has sent that after it was declared lost.</summary>
+    private string? LateSave(TaskRow row) =>
+        _spec.IsWorkspace() && row.Current?.End is { } end && SecondEnds.IsOfLostAgent(end) ? end.LeftFiles : null;
 
     private IEnumerable<TaskRange> Ranges()
     {

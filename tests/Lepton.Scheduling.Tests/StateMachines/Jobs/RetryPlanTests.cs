@@ -55,6 +55,18 @@ public sealed class RetryPlanTests
         Assert.Empty(Met(s_chain, row).TakenFrom(Some.Job).Checkpoints);
     }
 
+    [Fact]
+    public void A_workspace_continues_from_the_save_that_its_lost_node_has_returned_with()
+    {
+        var template = Some.Template() with { Labels = Some.Template().Labels.Add(Workspaces.Label, "nlp") };
+        var (workspace, row) = (Specs.Job(Specs.Group("work", 0, 1, template)), Specs.TaskRow(0, TaskPhase.Cancelled));
+        var lost = Some.End(AttemptEndCause.LeaseExpired) with { LeftFiles = "us-east/cd" };
+        row = row with { Attempts = [Left(0).Current! with { End = lost, RestoredFrom = "us-east/ab" }] };
+
+        Assert.Equal("us-east/cd", Met(workspace, row).ResumedFrom(Some.Job).Checkpoints[0]);
+        Assert.Equal("us-east/ab", Met(s_chain, row).ResumedFrom(Some.Job).Checkpoints[0]);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
