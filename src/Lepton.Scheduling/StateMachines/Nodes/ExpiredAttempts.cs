@@ -15,7 +15,8 @@ internal sealed class ExpiredAttempts(NodeId node, RegionSettings settings, Node
 
     private readonly OrderedDictionary<AttemptId, LiveGrant> _expired = [];
     private DateTimeOffset? _returnedAt;
-    private DateTimeOffset _waitsUntil;
+    private DateTimeOffset _waitsUntil, _lostAt;
+    private bool _agentHasOpen;
 
     /// <summary>The last heartbeat listed an attempt whose outcome its task has still to hear.</summary>
     public bool AreAwaited { get; private set; }
@@ -32,13 +33,19 @@ internal sealed class ExpiredAttempts(NodeId node, RegionSettings settings, Node
 
     public void Add(Grant grant) => _expired[grant.Attempt] = new LiveGrant(grant, null, restored: false);
 
+    /// <summary>Whether a pool must wait: the agent may still return with their files, or is listing those.</summary>
+    /// <remarks>Each activation renews the row's time, which would keep a lost machine for ever.</remarks>
+    public bool KeepMachine(NodeRow row, DateTimeOffset now) => row.Phase == NodePhase.Lost
+        ? _expired.Count > 0 && now < _lostAt + UploadLimit
+        : _agentHasOpen && now < row.ChangedAt + UploadLimit;
+
     /// <summary>The node is lost again, so the agent's next return has the whole time.</summary>
-    public void Lose() => (_returnedAt, AreAwaited) = (null, false);
+    public void Lose(DateTimeOffset now) => (_returnedAt, AreAwaited, _lostAt) = (null, false, now);
 
     /// <summary>Forgets what the agent does not hold. It comes before <see cref="Awaits"/> in each heartbeat.</summary>
     public void Hear(AgentBeat beat, Effects effects)
     {
-        AreAwaited = false;
+        (AreAwaited, _agentHasOpen) = (false, beat.Attempts.Any(held => held.End is null));
         if (_expired.Count == 0) return;
         var gone = _expired.Keys.Except(beat.Attempts.Select(held => held.Attempt)).ToList();
         foreach (var attempt in gone) Forget(attempt, effects);

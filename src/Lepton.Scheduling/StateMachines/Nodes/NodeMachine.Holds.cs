@@ -53,9 +53,10 @@ public sealed partial class NodeMachine
     {
         var isLate = order.SentAt + order.RememberedFor <= now.At;
         if (_row is null && (isLate || order.Why == MachineEnd.NotLaunched)) return new NodeRetired(true, true);
-        if (order.IsOnlyIfEmpty && (_grants.Count > 0 || _prefetches.AreWanted(now)) && !_row!.IsRetired)
+        if (order.IsOnlyIfEmpty && _row is { IsRetired: false }
+            && (_grants.Count > 0 || _prefetches.AreWanted(now) || Expired.KeepMachine(_row, now.At)))
         {
-            return new Refused(RefusalCode.StillRunning, $"Node {node} has got work again.");
+            return new Refused(RefusalCode.StillRunning, $"Node {node} still has work.");
         }
 
         if (order.Why is MachineEnd.Vanished or MachineEnd.Removed) GiveUpFiles(effects);

@@ -46,7 +46,7 @@ public sealed partial class NodeMachine
         var wasHeardSinceOutage = _beats > 0 && _lastBeat >= _silence.RegionBackAt;
         _row = _row with { LongLeaseUntil = null, IsLostByOwnFault = wasHeardSinceOutage };
         _news.SetSilent(false);
-        Expired.Lose();
+        Expired.Lose(now.At);
         effects.Save();
         foreach (var live in _grants.Values.Where(live => live.End is null))
         {

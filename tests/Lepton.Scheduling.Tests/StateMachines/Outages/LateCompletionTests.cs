@@ -51,6 +51,29 @@ public sealed class LateCompletionTests
         Assert.Equal(7, ChargedSeconds(), 6);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_pool_waits_for_the_files_of_an_expired_attempt_but_not_for_ever(bool returns)
+    {
+        var replace = new RetireNode(Some.N1, MachineEnd.Replaced);
+        Expire();
+        Assert.IsType<Refused>(_node.Pass(TimeSpan.FromMinutes(4)).Ask(replace));
+
+        if (returns)
+        {
+            Beat(s_running);
+            Assert.IsType<Refused>(_node.Ask(replace));
+            Beat();
+        }
+        else
+        {
+            _node.Pass(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.True(Assert.IsType<NodeRetired>(_node.Ask(replace)).IsEmpty);
+    }
+
     [Fact]
     public void The_agent_may_return_before_the_task_has_heard_of_the_expiry()
     {
