@@ -115,16 +115,16 @@ public sealed class SshTests(SshFleet fleet) : IClassFixture<SshFleet>
     [Fact]
     public async Task A_workspace_of_the_last_release_continues_with_its_files_and_today_s_rules()
     {
-        var eve = await fleet.SignIn("eve", "nlp");
-        await eve.Run($"dotnet '{await LastRelease.Folder()}/lepton.dll' dev older --cpus 0.1");
-        await eve.Run("lepton ssh older 'echo before >notes'; lepton cancel older --wait; lepton dev older");
+        var hal = await fleet.SignIn("hal", "nlp");
+        await hal.Run($"dotnet '{await LastRelease.Folder()}/lepton.dll' dev older --cpus 0.1");
+        await hal.Run("lepton ssh older 'echo before >notes'; lepton cancel older --wait; lepton dev older");
 
         // That release left out all of .cache, and kept credentials.
-        await eve.Run("lepton ssh older 'mkdir .cache; echo after >.cache/mine; echo A_TOKEN=made-up >.env'");
-        await eve.Run("lepton cancel older --wait; lepton dev older");
+        await hal.Run("lepton ssh older 'mkdir .cache; echo after >.cache/mine; echo A_TOKEN=made-up >.env'");
+        await hal.Run("lepton cancel older --wait; lepton dev older");
 
-        Assert.Equal("before\nafter\n", await eve.Run("lepton ssh older 'cat notes .cache/mine; [ ! -e .env ]'"));
-        await eve.Run("lepton cancel older --wait");
+        Assert.Equal("before\nafter\n", await hal.Run("lepton ssh older 'cat notes .cache/mine; [ ! -e .env ]'"));
+        await hal.Run("lepton cancel older --wait");
     }
 
     /// <summary>Root's sshd needs a capability for a terminal, which Podman may not grant.</summary>
