@@ -88,12 +88,7 @@ internal sealed class Workspace(CommandContext context, string name)
         {
             context.Print.Warn($"it lacks files that {ended} could not save in time: lepton download {ended}");
         }
-        else if (task.Attempts is [.., { End: "LeaseExpired" or "NodeLost", Node: { } node }])
-        {
-            context.Print.Warn($"it may lack the last changes, because {node} stopped answering. "
-                + $"What that node sends later is listed by: lepton status {ended}, lepton checkpoints {ended}");
-        }
-        else
+        else if (!WarnOfLostNode(ended, task.Attempts.LastOrDefault()))
         {
             context.Print.Note(
                 accepted.Resumed > 0 ? $"  It has the files of {ended}." : $"  {ended} has left no files.");
@@ -112,6 +107,7 @@ internal sealed class Workspace(CommandContext context, string name)
             try
             {
                 if (!TaskStates.IsOver(sessions.Task.State)) await new SshServer(context, sessions).User();
+                if (sessions.Task.Attempts is [.., var before, _]) WarnOfLostNode(job, before);
                 return sessions.Task;
             }
             catch (LeptonException refused) when (refused.Problem.Status is 409 or 503)
@@ -120,6 +116,14 @@ internal sealed class Workspace(CommandContext context, string name)
                 if (++refusals == 10) context.Print.Warn($"{refused.Message} {refused.Problem.Hint}");
             }
         }
+    }
+
+    private bool WarnOfLostNode(string job, TaskAttempt? before)
+    {
+        if (before is not { End: "LeaseExpired" or "NodeLost", Node: { } node }) return false;
+        context.Print.Warn($"it may lack the last changes, because {node} stopped answering. "
+            + $"What that node sends later is listed by: lepton status {job}, lepton checkpoints {job}");
+        return true;
     }
 
     private async Task<Page<JobSummary>> Jobs()

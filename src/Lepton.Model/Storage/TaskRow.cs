@@ -222,6 +222,12 @@ public sealed record TaskRow : Row
     /// <summary>The working files of the attempts that the record has dropped, newest first.</summary>
     [Id(2220)] internal ImmutableArray<ArtifactRef> EarlierWorkingFiles { get; init; }
 
+    /// <summary>
+    /// The sets that lost nodes have sent late, newest first. A workspace or notebook has gone on without them, so no
+    /// later save has their changes or replaces them.
+    /// </summary>
+    [Id(2221)] internal ImmutableArray<string> LateSaves { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 
@@ -262,7 +268,7 @@ public sealed record TaskRow : Row
 
     /// <summary>
     /// The sets that can be downloaded although no restart uses them, newest first: what attempts have left, and what
-    /// they could not load. Each stays until two later attempts have saved.
+    /// they could not load. Each stays until two later attempts have saved, except the <see cref="LateSaves"/>.
     /// </summary>
     internal IEnumerable<string> SetsNotResumed()
     {
@@ -274,7 +280,7 @@ public sealed record TaskRow : Row
             if (!attempt.Checkpoints.IsDefaultOrEmpty || attempt.End?.CheckpointWrittenAt is not null) saves++;
         }
 
-        return sets.OfType<string>().Except(CheckpointsNewestFirst());
+        return sets.OfType<string>().Concat(LateSaves.OrEmpty()).Except(CheckpointsNewestFirst());
     }
 
     public override string Key => KeyOf(Task);

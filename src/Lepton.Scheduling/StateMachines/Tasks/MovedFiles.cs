@@ -49,6 +49,7 @@ internal static class MovedFiles
         {
             var outputs = left.Outputs.Select(output => output with { IsUndeclared = true });
             effects.Save();
+            row = WithLateSave(row, left.Checkpoint);
             return row with { EarlierWorkingFiles = Newest([.. row.EarlierWorkingFiles.OrEmpty(), .. outputs]) };
         }
 
@@ -59,8 +60,14 @@ internal static class MovedFiles
         if (left.Outputs.IsEmpty && set is null) return row;
         effects.Save();
         var told = run with { End = end with { Artifacts = left.Outputs, LeftFiles = set } };
-        return row with { Attempts = row.Attempts.Replace(run, told) };
+        return WithLateSave(row, set) with { Attempts = row.Attempts.Replace(run, told) };
     }
+
+    /// <summary>An ended task no longer knows its kind, so it keeps the set like a workspace.</summary>
+    private static TaskRow WithLateSave(TaskRow row, string? set) =>
+        set is null || row.Run?.Template.IsInteractive() == false
+            ? row
+            : row with { LateSaves = [set, .. row.LateSaves.OrEmpty().Remove(set)] };
 
     /// <summary>The earlier working files of a record that drops its oldest attempt.</summary>
     public static ImmutableArray<ArtifactRef> WithOldest(TaskRow row) =>

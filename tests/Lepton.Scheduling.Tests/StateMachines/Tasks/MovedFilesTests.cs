@@ -63,6 +63,31 @@ public sealed class MovedFilesTests
         Assert.Equal((Ack.Done, writes), (_task.Ask(left), _task.Writes));
     }
 
+    [Theory]
+    [InlineData("lepton.dev/interactive", 1, 1)]
+    [InlineData("lepton.dev/interactive", TaskRow.AttemptsKept + 2, 1)]
+    [InlineData("training", 1, 0)]
+    public void Later_saves_replace_the_late_save_of_a_training_but_not_of_a_workspace(
+        string label, int sentAfter, int kept)
+    {
+        var plain = Some.Run().Template;
+        var template = plain with { Labels = plain.Labels.Add(label, "yes") };
+        for (var number = 1; number <= TaskRow.AttemptsKept + 4; number++)
+        {
+            _task.Ask(Some.Dispatch(node: Some.N1, order: number, template: template));
+            var saved = Some.End(AttemptEndCause.Preempted) with
+            {
+                CheckpointRef = $"us-east/{number}", CheckpointWrittenAt = Some.End().EndedAt,
+            };
+            End(number, number == 1 ? AttemptEnd.Bare(AttemptEndCause.LeaseExpired, "", saved.EndedAt) : saved);
+            if (number == sentAfter) _task.Ask(new ResultsLeft(Some.Attempt(), Some.N1, [], "us-east/late"));
+        }
+
+        var row = _task.Restart().RowAs<TaskRow>();
+        Assert.Equal(TaskRow.AttemptsKept + 4, row.Current!.Number);
+        Assert.Equal(Enumerable.Repeat("us-east/late", kept), row.SetsNotResumed());
+    }
+
     private void End(int number, AttemptEnd end) =>
         _task.Post(new AttemptEnded(new(Some.Task(), number), end, Some.N1));
 }
