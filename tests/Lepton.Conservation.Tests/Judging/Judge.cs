@@ -124,6 +124,8 @@ internal sealed class Judge(SmallFleet fleet, SeedJob job)
         if (!_isFinal || job.Plan.Kind == Kind.Workspace) return losses;
         foreach (var run in plain.Runs().Where(run => run.HasWritten && !_excuses.IsLost(run, task)))
         {
+            // A plain disk that refuses a run's files refuses the lines of its log too.
+            if (run.MetFullDisk) continue;
             var page = await Patiently.Ask(() => fleet.Lepton.ReadLogAsync(task.Id, new(run.Attempt)));
             var log = Encoding.UTF8.GetString(page.Bytes.Span);
             if (log.Contains($"This is run {run.Number} of", StringComparison.Ordinal)) continue;

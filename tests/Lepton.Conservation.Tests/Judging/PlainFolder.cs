@@ -6,7 +6,10 @@ namespace Lepton.Conservation.Tests.Judging;
 /// <summary>One start of a task's program.</summary>
 /// <param name="Files">The folder with what it has written.</param>
 /// <param name="HasWritten">False: it was killed while it wrote.</param>
-internal sealed record Run(int Number, string Task, int Attempt, string Node, string Files, bool HasWritten);
+internal sealed record Run(int Number, string Task, int Attempt, string Node, string Files, bool HasWritten)
+{
+    public bool MetFullDisk => Path.GetFileName(Files) == $"part.{Number}";
+}
 
 /// <param name="Area">work, out or checkpoint.</param>
 /// <param name="Name">Its path there, which may lead through links.</param>
