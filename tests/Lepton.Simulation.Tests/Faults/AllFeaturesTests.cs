@@ -41,24 +41,17 @@ public sealed class AllFeaturesTests
         Assert.Contains("--seeds 1 --all", FaultReport.Violations(result), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_restart_of_a_part_of_a_gang_is_found()
+    [Theory]
+    [InlineData(typeof(RestartsPartOfGang), " began without task ")]
+    [InlineData(typeof(StartsOneRole), " held no grant of this start")]
+    public void A_start_of_a_part_of_a_gang_is_found(Type bug, string words)
     {
-        var planted = All with { Seeds = [.. Enumerable.Range(1, 40)], Plant = () => new RestartsPartOfGang() };
+        var planted = All with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
+        SeedResult? found = null;
 
-        var found = FaultSimulation.Run(planted).First(result => !result.Clean);
+        PlantedSeeds.Find(bug.Name, 40, seed => !(found = FaultSimulation.RunSeed(seed, planted)).Clean);
 
-        Assert.Contains(" began without task ", found.Violations[0].Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_start_of_one_role_without_the_others_is_found()
-    {
-        var planted = All with { Seeds = [.. Enumerable.Range(1, 40)], Plant = () => new StartsOneRole() };
-
-        var found = FaultSimulation.Run(planted).First(result => !result.Clean);
-
-        Assert.Contains(" held no grant of this start", found.Violations[0].Message, StringComparison.Ordinal);
+        Assert.Contains(words, found!.Violations[0].Message, StringComparison.Ordinal);
     }
 
     private static bool HasAllFeatures(Simulator simulator, SeedResult result)

@@ -54,13 +54,9 @@ public sealed class BuddySabotageTests
     {
         var (plant, rule, rates) = s_bugs[bug];
         var options = new SimulationOptions { WithBuddies = true, Rates = rates };
-        var last = SabotageTests.LastFoundBy(bug);
 
-        var found = Enumerable.Range(1, 200).OrderBy(seed => seed != last).FirstOrDefault(seed =>
+        PlantedSeeds.Find(bug, 200, seed =>
             FaultSimulation.RunSeed(seed, options with { Plant = plant }).Violations.Any(v => v.Rule == rule)
             && FaultSimulation.RunSeed(seed, options).Clean);
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug} {found}");
-        Assert.True(found > 0, $"No seed found what breaks '{rule}'.");
     }
 }

@@ -15,13 +15,9 @@ public sealed class CopySeedsTests
     public void A_planted_bug_is_found_in_a_world_that_is_clean_without_it(Type bug, string rule)
     {
         var planted = s_all with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
-        var last = SabotageTests.LastFoundBy(bug.Name);
 
-        var found = Enumerable.Range(1, 300).OrderBy(seed => seed != last).FirstOrDefault(seed =>
+        PlantedSeeds.Find(bug.Name, 300, seed =>
             new Simulator(seed, planted).Run().Violations.Any(violation => violation.Rule == rule)
             && new Simulator(seed, s_all).Run().Clean);
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug.Name} {found}");
-        Assert.True(found > 0, $"No seed found what breaks '{rule}'.");
     }
 }

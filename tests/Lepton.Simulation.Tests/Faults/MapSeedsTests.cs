@@ -30,14 +30,10 @@ public sealed class MapSeedsTests
     {
         var options = s_maps with { WithBuddies = hasBuddies, Rates = hasBuddies ? FaultRates.None : LateExchanges };
         var planted = options with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
-        var last = SabotageTests.LastFoundBy(bug.Name);
 
-        var found = Enumerable.Range(1, 200).OrderBy(seed => seed != last).FirstOrDefault(seed =>
+        PlantedSeeds.Find(bug.Name, 200, seed =>
             FaultSimulation.RunSeed(seed, planted).Violations.Any(violation => violation.Rule == rule)
             && FaultSimulation.RunSeed(seed, options).Clean);
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug.Name} {found}");
-        Assert.True(found > 0, $"No seed found what breaks '{rule}'.");
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Faults.Planted;
@@ -172,13 +171,9 @@ public sealed class SabotageTests
         AssertFound(() => new VotesBeforeItCaughtUp(), Rules.OneVote, seeds: 60, StoresGoBack);
 
     [Fact]
-    public void A_region_that_obeys_an_old_plan_is_found() =>
-        AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate);
-
-    [Fact]
-    public void Without_that_bug_the_same_old_plans_are_harmless()
+    public void A_region_that_obeys_an_old_plan_is_found_and_without_that_bug_the_same_plans_are_harmless()
     {
-        var seed = LastFoundBy(nameof(ObeysOldPlans));
+        var seed = AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate);
         var options = new SimulationOptions { Seeds = [seed], CompareEvery = 0, Rates = PlansComeLate };
 
         Assert.Empty(FaultSimulation.Run(options).Single().Violations);
@@ -279,23 +274,12 @@ public sealed class SabotageTests
         DeviceFaultEvery = TimeSpan.FromSeconds(0.2), Delay = 0.3, ReplayEvery = TimeSpan.FromSeconds(0.02), DropEvery = TimeSpan.FromSeconds(0.5),
     };
 
-    /// <summary>The seed to try first; 0: none is noted.</summary>
-    internal static int LastFoundBy(string bug) =>
-        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "planted.txt"))
-            .Select(line => line.Split(' '))
-            .Where(words => words[0] == bug)
-            .Select(words => int.Parse(words[1], CultureInfo.InvariantCulture))
-            .FirstOrDefault();
-
-    private static void AssertFound(
+    private static int AssertFound(
         Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false,
         bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false)
     {
-        var bug = plant().GetType().Name;
-        var last = LastFoundBy(bug);
         var options = new SimulationOptions
         {
-            Seeds = [.. Enumerable.Range(1, seeds).OrderBy(seed => seed != last)],
             CompareEvery = 0,
             Plant = plant,
             Rates = rates,
@@ -307,19 +291,16 @@ public sealed class SabotageTests
             QuietBound = TimeSpan.FromSeconds(60),
         };
         var others = new List<string>();
-        foreach (var result in FaultSimulation.Run(options))
+        var bug = plant().GetType().Name;
+        return PlantedSeeds.Find(bug, seeds, Shows, () => $"Found instead: {string.Join("; ", others)}");
+
+        bool Shows(int seed)
         {
-            if (result.Clean) continue;
-            if (result.Violations.Any(v => v.Rule == rule))
-            {
-                TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug} {result.Seed}");
-                return;
-            }
+            var found = FaultSimulation.RunSeed(seed, options).Violations;
 
             // The short quiet bound also cuts off long jobs that run well, which only the message shows.
-            others.Add($"seed {result.Seed}: {result.Violations[0].Rule}: {result.Violations[0].Message}");
+            others.AddRange(found.Take(1).Select(first => $"seed {seed}: {first.Rule}: {first.Message}"));
+            return found.Any(v => v.Rule == rule);
         }
-
-        Assert.Fail($"{seeds} seeds did not find what breaks '{rule}'. Found instead: {string.Join("; ", others)}");
     }
 }

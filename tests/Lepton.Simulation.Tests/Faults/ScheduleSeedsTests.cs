@@ -17,15 +17,11 @@ public sealed class ScheduleSeedsTests
     public void A_planted_bug_is_found_in_a_world_that_is_clean_without_it(Type bug, string words)
     {
         var planted = s_all with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
-        var last = SabotageTests.LastFoundBy(bug.Name);
 
-        var found = Enumerable.Range(1, 200).OrderBy(seed => seed != last).FirstOrDefault(seed =>
+        PlantedSeeds.Find(bug.Name, 200, seed =>
             new Simulator(seed, planted).Run().Violations
                 .Any(violation => violation.Rule == Rules.OneJobPerDueTime && violation.Message.Contains(words))
             && new Simulator(seed, s_all).Run().Clean);
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug.Name} {found}");
-        Assert.True(found > 0, $"No seed found a due time that {words}.");
     }
 
     [Fact]

@@ -8,18 +8,17 @@ namespace Lepton.Simulation.Tests.Faults;
 public sealed class SickSeedsTests
 {
     [Theory]
-    [InlineData(typeof(BlamesTheTask), Rules.NodeFaultsAreFree, 1)]
-    [InlineData(typeof(IgnoresHangs), Rules.EverythingEnds, 1)]
-    [InlineData(typeof(CountsPauses), Rules.OnlyHangsStall, 56)]
-    public void A_planted_bug_is_found(Type bug, string rule, int first)
+    [InlineData(typeof(BlamesTheTask), Rules.NodeFaultsAreFree)]
+    [InlineData(typeof(IgnoresHangs), Rules.EverythingEnds)]
+    [InlineData(typeof(CountsPauses), Rules.OnlyHangsStall)]
+    public void A_planted_bug_is_found(Type bug, string rule)
     {
         var options = AllFeaturesTests.WithoutLaterFeatures with
         {
             Seeds = [], Plant = () => (Sabotage)Activator.CreateInstance(bug)!,
         };
 
-        var found = Enumerable.Range(first, 200).SelectMany(seed => new Simulator(seed, options).Run().Violations);
-
-        Assert.Contains(found, violation => violation.Rule == rule);
+        PlantedSeeds.Find(
+            bug.Name, 255, seed => new Simulator(seed, options).Run().Violations.Any(found => found.Rule == rule));
     }
 }

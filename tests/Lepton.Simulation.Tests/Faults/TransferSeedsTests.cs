@@ -18,10 +18,9 @@ public sealed class TransferSeedsTests
         var options = new SimulationOptions { WithTransfers = true, WithBuddies = true, Rates = rates };
         var planted = options with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
 
-        var found = Enumerable.Range(1, 40).FirstOrDefault(
-            seed => new Simulator(seed, planted).Run().Violations.Any(violation => violation.Rule == rule));
+        var found = PlantedSeeds.Find(
+            bug.Name, 40, seed => new Simulator(seed, planted).Run().Violations.Any(one => one.Rule == rule));
 
-        Assert.True(found > 0, $"No seed found what breaks '{rule}'.");
         Assert.Empty(new Simulator(found, options).Run().Violations);
     }
 }

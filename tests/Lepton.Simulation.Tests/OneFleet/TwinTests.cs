@@ -47,9 +47,9 @@ public sealed class TwinTests
 
     /// <summary>Shares never rest with this bug, which makes it too slow for the benchmark <c>power</c>.</summary>
     [Fact]
-    public void A_taker_that_counts_more_than_was_given_is_caught() => Assert.Contains(
-        Enumerable.Range(1, 100).Select(TwinDraw.Plain).Where(world => world.Regions == 2),
-        world => TwinSimulation.Run(world.Fleet(), 0, network: (_, _, message) => message is GiveShares order
+    public void A_taker_that_counts_more_than_was_given_is_caught() => PlantedSeeds.Find("CountsMore", 100, seed =>
+        TwinDraw.Plain(seed) is { Regions: 2 } world
+        && TwinSimulation.Run(world.Fleet(), 0, network: (_, _, message) => message is GiveShares order
             ? order with { Stored = [.. order.Stored.Select(one => one with { Amount = one.Amount + 2000 })] }
             : message).Violations.Any(found => found.Rule == Rules.StartsKeepQuotas));
 

@@ -39,7 +39,7 @@ public sealed class PowerTests
     [IntegrationTier]
     [MemberData(nameof(Bugs))]
     public void Some_seed_catches(string bug) =>
-        Assert.Contains(Enumerable.Range(1, 100), s_bugs.Single(one => one.Name == bug).IsCaughtBy);
+        PlantedSeeds.Find($"Power.{bug}", 100, s_bugs.Single(one => one.Name == bug).IsCaughtBy);
 
     /// <summary>A guarantee is a row of a table, a paragraph that begins in bold, or an item of a list.</summary>
     private static IEnumerable<string> WithoutBug(string[] page) => page
