@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Builds and tests the repository. The last line counts the tests.
-#   bash infra/test.sh [--quick | --all | --machines] [OPTION ...] [WORD ...]
+#   bash infra/test.sh [--quick | --all | --long | --machines] [OPTION ...] [WORD ...]
 # The default tier needs only the .NET SDK and Node, and no root.
 #   --quick      leaves out the projects that start silos or servers
 #   --all        adds linters, slow tests, servers, the browser, Python and Kubernetes
+#   --long       runs only the integration tests that take too long for every change
 #   --machines   runs only the tests of the release files, also in virtual machines
-#   --install    installs the Debian packages that --all or --machines needs
+#   --install    installs the Debian packages that --all, --long or --machines needs
 #   --new-seeds  draws new inputs for the property tests
 #   --slowest    also lists the 20 slowest tests
 #   WORD         only the projects with this word in their name; no linters
@@ -25,19 +26,19 @@ source infra/testing/report.sh
 tier=default install=() slowest="" words=()
 for argument in "$@"; do
   case "$argument" in
-    --quick | --all | --machines)
+    --quick | --all | --long | --machines)
       [[ $tier == default || --$tier == "$argument" ]] || refuse "Choose one of --$tier and $argument."
       tier=${argument#--}
       ;;
     --install) install=(--install) ;;
     --new-seeds) export LEPTON_TEST_SEED=$((RANDOM * 32768 + RANDOM + 1)) ;;
     --slowest) slowest=yes ;;
-    -h | --help) sed -n '2,11s/^# //p' infra/test.sh; exit ;;
+    -h | --help) sed -n '2,12s/^# //p' infra/test.sh; exit ;;
     -*) refuse "There is no option $argument. See: bash infra/test.sh --help" ;;
     *) words+=("$argument") ;;
   esac
 done
-uses_machine || [ ${#install[@]} = 0 ] || refuse "--install needs --all or --machines. Other tests use no packages."
+uses_machine || [ ${#install[@]} = 0 ] || refuse "--install needs --all, --long or --machines."
 # The analyzers and tsc make a build compile everything again, so the default tier leaves them out.
 [ "$tier" != all ] || export LeptonChecks=true
 
@@ -58,7 +59,7 @@ require_dotnet
 command -v setsid >/dev/null || refuse "The test command needs Linux, with setsid from util-linux."
 [ "$tier" != machines ] || install=(--machines "${install[@]}")
 if uses_machine; then bash infra/testing/packages.sh "${install[@]}" || exit 2; fi
-[ "$tier" != all ] || install_tools "${projects[@]}"
+! integrates || install_tools "${projects[@]}"
 
 scratch=$(mktemp -d) || refuse "No temporary folder can be made. Free some space in ${TMPDIR:-/tmp}."
 results=$scratch/results
@@ -152,7 +153,7 @@ fi
 (
   mapfile -t fillers < <(without_clock "${computing[@]}")
   [ "$jobs" = 1 ] || niceness=5 lane "$(nproc)" "${fillers[@]}" &
-  if [ "$tier" = all ]; then
+  if integrates; then
     ! starts_programs "${waiting[@]}" || precompile
     # The agent's tests run beside the fleets too. On two cores they would starve them.
     [[ $jobs -lt 4 || " ${projects[*]} " != *" Lepton.Agent.Tests "* ]] || lane 1 Lepton.Agent.Tests &

@@ -42,14 +42,17 @@ needs_servers() {
 # starts_programs NAME...: does one of them start the programs that precompile.sh compiles?
 starts_programs() { is_python "$@" || references '/silos/.*ReferenceOutputAssembly="false"' "$@"; }
 
+# Does this tier run integration tests?
+integrates() { [[ ${tier:?} == all || $tier == long ]]; }
+
 # May the tests of this tier use root, and programs beyond the SDK and Node?
-uses_machine() { [[ ${tier:?} == all || $tier == machines ]]; }
+uses_machine() { integrates || [ "$tier" = machines ]; }
 
 # is_in_tier NAME: has the project tests in this tier?
 is_in_tier() {
   case $tier in
     all) ! references '<LeptonTier>Machines<' "$1" ;;
-    machines) grep -rqE --include='*.cs' '^ *\[(.*, )?MachinesTier' "tests/$1" ;;
+    long | machines) grep -rqE --include='*.cs' "^ *\[(.*, )?${tier^}Tier" "tests/$1" ;;
     default) ! is_python "$1" && ! references '<LeptonTier>' "$1" ;;
     quick) tier=default is_in_tier "$1" && ! needs_servers "$1" ;;
   esac
@@ -61,7 +64,7 @@ without_clock() { printf '%s\n' "$@" | grep -E '^Lepton\.(Model|Scheduling|Optim
 # solution_filter FOLDER NAME...: writes a filter for these projects and what they use, and prints its path.
 solution_filter() {
   local file=$1/some.slnf name list=""
-  if [ "$tier" = all ] && starts_programs "${@:2}"; then list='"src/Lepton.Cli/Lepton.Cli.csproj"'; fi
+  if integrates && starts_programs "${@:2}"; then list='"src/Lepton.Cli/Lepton.Cli.csproj"'; fi
   for name in "${@:2}"; do is_python "$name" || list+="${list:+, }\"tests/$name/$name.csproj\""; done
   printf '{"solution": {"path": "%s", "projects": [%s]}}\n' "$PWD/Lepton.Orleans.sln" "$list" >"$file"
   echo "$file"
@@ -98,10 +101,10 @@ stop_steps() {
 run_project() {
   local name=$2 python command=() options=(-noColor -noLogo -result-xml "$1/results/$2.xml" -maxThreads "$3")
   case $tier in
-    machines) options+=(-trait Tier=Machines) ;;
-    all) options+=(-trait- Tier=Machines) ;;
+    long | machines) options+=(-trait "Tier=${tier^}") ;;
+    all) options+=(-trait- Tier=Machines -trait- Tier=Long) ;;
     *)
-      options+=(-trait- Tier=Machines -trait- Tier=Integration)
+      options+=(-trait- Tier=Machines -trait- Tier=Long -trait- Tier=Integration)
       # What these tests leave in the temporary folder is removed with the results.
       command+=(env "TMPDIR=$1")
       ;;

@@ -10,9 +10,13 @@ public sealed class AppFailoverTests
 {
     private const int Jobs = 12;
 
+    [Theory, LongTier]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task Nor_without_sign_in(bool isEldest) =>
+        No_job_is_lost_or_doubled_and_no_event_is_missed_in_silence(isEldest, signsIn: false);
+
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
     [InlineData(true, true)]
     public async Task No_job_is_lost_or_doubled_and_no_event_is_missed_in_silence(bool isEldest, bool signsIn)
     {

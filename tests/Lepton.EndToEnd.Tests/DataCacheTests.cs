@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A real silo and agent read from MinIO.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class DataCacheTests
 {
     private const string Region = "us-east";

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary><c>lepton drill</c> as a process: a region of real silos is killed, and its folder deleted.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class DrillTests : IDisposable
 {
     private readonly string _temporary = Directory.CreateTempSubdirectory("lepton-e2e-").FullName;

@@ -8,7 +8,7 @@ using Lepton.Worlds.Playing;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Sends the settings and commands of generated worlds to real silos, and then reads everything.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed partial class GeneratedWorldsTests
 {
     private static readonly string[] s_sections = ["queues", "budgets", "prices", "planning", "rebalancing"];

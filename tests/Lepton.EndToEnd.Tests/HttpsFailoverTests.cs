@@ -7,7 +7,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Everybody who uses the https address of a region with several silos goes to another silo when theirs dies.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class HttpsFailoverTests : IAsyncDisposable
 {
     private readonly int _front = ReservedPorts.Next();

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Gangs with a real Open MPI, and gangs with roles, in containers.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class ImageGangTests
 {
     private const string Region = "us-east";

@@ -10,7 +10,7 @@ public sealed class KillTests
 {
     private const string Accepted = "Completed";
 
-    [Fact]
+    [Fact, LongTier]
     public async Task Sample_completes_with_one_outcome_per_task_after_kill_9_of_the_whole_fleet()
     {
         await using var fleet = new Fleet();

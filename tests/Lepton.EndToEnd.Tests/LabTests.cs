@@ -65,7 +65,7 @@ public sealed partial class LabTests
     }
 
     /// <summary>A region is cut off while tasks run everywhere, for so long that its certificate ends. Those of all others end and are renewed meanwhile.</summary>
-    [Fact]
+    [Fact, LongTier]
     public async Task Nothing_is_lost_while_a_region_is_cut_off_and_certificates_end()
     {
         await using var lab = await Lab.Open(certificates: "1m", delays: true);

@@ -12,7 +12,7 @@ using Orleans.Configuration;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A real agent in a region of several silos, with so many nodes that it keeps no tunnel.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class LargeRegionTests
 {
     private const string Node = $"{SeveralSilos.Region}/n01";

@@ -11,8 +11,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly Type[] s_longest =
     [
-        typeof(Releases.FleetUpgradeTests), typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests),
-        typeof(Manual.Guides.GuideTests), typeof(PackagesTests), typeof(DrillTests), typeof(BadInputTests),
+        typeof(Releases.FleetUpgradeTests), typeof(PackagesTests), typeof(Manual.Guides.GuideTests),
+        typeof(Sessions.SshTests), typeof(SeveralSilosTests), typeof(KillTests), typeof(LabTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

@@ -4,7 +4,7 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary><c>lepton doctor --run</c> and whole nodes, with a real silo and two real agents.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class NewNodesTests : IAsyncDisposable
 {
     private const string Region = "us-east";

@@ -9,7 +9,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>What somebody gets who has the packages only, in a folder of his own.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class PackagesTests : IDisposable
 {
     private const string OverHttp = "new HttpLepton(new Uri(\"http://127.0.0.1:8080\"))";

@@ -3,7 +3,7 @@ using Lepton.Client;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>The sample succeeds in a home where an earlier run was killed.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SampleRestartTests
 {
     [Theory]

@@ -53,7 +53,7 @@ public sealed class SeveralSilosTests
         Assert.DoesNotContain(TestPostgres.Password, region.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task Silos_on_machines_of_their_own_find_each_other_by_Azure_and_trust_the_certificate_of_their_region()
     {
         Assert.SkipWhen(TestPostgres.Missing is not null, TestPostgres.Missing ?? "");
@@ -69,7 +69,7 @@ public sealed class SeveralSilosTests
         }
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task A_silo_that_stood_still_for_30_s_acknowledges_nothing_stale_and_ends()
     {
         Assert.SkipWhen(TestPostgres.Missing is not null, TestPostgres.Missing ?? "");
@@ -142,7 +142,7 @@ public sealed class SeveralSilosTests
         await region.Eventually("both jobs", 0, async c => (await c.ListJobsAsync(new JobFilter())).Total == 2);
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task Silos_begin_anew_together_when_Redis_has_lost_its_data()
     {
         var redis = await RedisOrSkip();

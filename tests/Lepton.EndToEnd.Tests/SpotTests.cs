@@ -5,7 +5,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A real agent gets a spot notice from a server on loopback.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SpotTests
 {
     private const string Region = "us-east";

@@ -5,7 +5,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary><c>lepton tune</c> reads a real region, which then accepts its proposal.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class TuneTests : IDisposable
 {
     private const string Region = "us-east";

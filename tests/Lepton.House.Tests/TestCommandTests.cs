@@ -97,13 +97,14 @@ public sealed class TestCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("-trait- Tier=Machines -trait- Tier=Integration")]
-    [InlineData("-trait- Tier=Machines", "--all")]
+    [InlineData("-trait- Tier=Machines -trait- Tier=Long -trait- Tier=Integration")]
+    [InlineData("-trait- Tier=Machines -trait- Tier=Long", "--all")]
+    [InlineData("-trait Tier=Long", "--long")]
     [InlineData("-trait Tier=Machines", "--machines")]
     public async Task Each_tier_runs_its_own_tests_and_installs_nothing_unasked(string filter, params string[] options)
     {
         Put("bin/id", "echo 0");
-        Put("tests/Lepton.Model.Tests/ReleaseTests.cs", "[MachinesTier]");
+        Put("tests/Lepton.Model.Tests/ReleaseTests.cs", "[MachinesTier]\n[Fact, LongTier]");
         Project("Model", "", Passes, "shift 6; echo \"$*\" >seen");
         await Run(options);
         Assert.Equal([$"{filter} -longRunning 300 -reporter verbose"], File.ReadAllLines(At("seen")));

@@ -37,7 +37,7 @@ public sealed class SeedsTests
         Assert.InRange(chasing.Count(reply => reply.Item2 is null), 4, 6);
     }
 
-    [Fact, IntegrationTier]
+    [Fact, LongTier]
     public void Further_worlds_are_clean() =>
         Assert.All(Enumerable.Range(25, 76), seed => Assert.Null(WorldRun.Play(WorldDrawer.Draw(seed)).Finding));
 

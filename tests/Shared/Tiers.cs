@@ -15,5 +15,8 @@ internal abstract class TierAttribute(string tier) : Attribute, ITraitAttribute
 /// </summary>
 internal sealed class IntegrationTierAttribute() : TierAttribute("Integration");
 
+/// <summary>These integration tests run with <c>--long</c>. Each takes minutes, so CI leaves them out.</summary>
+internal sealed class LongTierAttribute() : TierAttribute("Long");
+
 /// <summary>These tests run with <c>--machines</c>. They build and install the files of a release.</summary>
 internal sealed class MachinesTierAttribute() : TierAttribute("Machines");

@@ -60,7 +60,7 @@ public sealed class ChangingDataTests
         Assert.DoesNotContain("Exception", fleet.Output);
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task A_service_keeps_a_jobs_output_beyond_retention_and_reads_it_in_another_region()
     {
         await using var fleet = new SiloFleet(East, West);

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Data;
 
 /// <summary>A bucket lies in us-east. eu-west lists it too, and has a cache store and two nodes.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class InputsManualTests : IAsyncDisposable
 {
     private const string East = "us-east", West = "eu-west";

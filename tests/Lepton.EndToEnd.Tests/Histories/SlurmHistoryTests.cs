@@ -7,7 +7,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Histories;
 
 /// <summary><c>lepton replay</c> on the exports of a real Slurm with accounting.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SlurmHistoryTests : IDisposable
 {
     private const string Submit = """

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Manual;
 
 /// <summary>The walk of the page about progress, with real processes on emulated GPUs of two speeds.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class ProgressWalkTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Manual;
 
 /// <summary>The walk of the page about rebalancing, line by line, on a fleet with emulated GPUs.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed partial class RebalancingWalkTests
 {
     [Fact]

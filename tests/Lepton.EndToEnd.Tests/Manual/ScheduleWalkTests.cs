@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Manual;
 
 /// <summary>The spec of the page about schedules, on real silos and by the real clock.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class ScheduleWalkTests : IAsyncDisposable
 {
     private const string East = "us-east", South = "ap-south";

@@ -3,7 +3,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Pools;
 
 /// <summary>The manual's page on Slurm, against a real cluster.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SlurmPoolTests
 {
     [Fact]

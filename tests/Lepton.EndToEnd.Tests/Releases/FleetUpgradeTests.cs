@@ -31,7 +31,7 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
     [Fact]
     public Task Regions_that_talk_over_HTTPS_lose_no_attempt() => Upgrade(hasHttps: true);
 
-    [Fact]
+    [Fact, LongTier]
     public Task Regions_that_talk_through_gateways_lose_no_attempt() => Upgrade(hasHttps: false);
 
     private async Task Upgrade(bool hasHttps)

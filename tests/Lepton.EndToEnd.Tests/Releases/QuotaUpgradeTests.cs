@@ -5,7 +5,7 @@ using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 namespace Lepton.EndToEnd.Tests.Releases;
 
 /// <summary>A fleet quota stays a limit while its regions are upgraded, one after the other.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class QuotaUpgradeTests : IAsyncDisposable
 {
     private MixedFleet _fleet = null!;

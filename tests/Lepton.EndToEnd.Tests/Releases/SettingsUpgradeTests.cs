@@ -5,7 +5,7 @@ using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 namespace Lepton.EndToEnd.Tests.Releases;
 
 /// <summary>The fleet's settings beside a region of the last release.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SettingsUpgradeTests : IAsyncDisposable
 {
     private MixedFleet _fleet = null!;

@@ -5,7 +5,7 @@ using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 namespace Lepton.EndToEnd.Tests.Releases;
 
 /// <summary>Updates and holds in a region of this version, beside a region of the last release.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class UpdateUpgradeTests : IAsyncDisposable
 {
     private MixedFleet _fleet = null!;
