@@ -1,5 +1,6 @@
 using Lepton.Api.Errors;
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -10,6 +11,9 @@ namespace Lepton.Api.Endpoints;
 /// <summary>Outputs of tasks by name, whichever region keeps them. By a range a transfer that broke goes on.</summary>
 internal static class OutputEndpoints
 {
+    private static readonly string[] s_fileHeaders =
+        [HeaderNames.ContentRange, HeaderNames.ContentDisposition, HeaderNames.ETag];
+
     private const string Binary = "application/octet-stream";
 
     public static void Map(IEndpointRouteBuilder api)
@@ -42,11 +46,33 @@ internal static class OutputEndpoints
     {
         http.Response.RegisterForDisposeAsync(output);
         http.Response.Headers.XContentTypeOptions = "nosniff";
-        return Results.Stream(
+        var file = Results.Stream(
             output.Content,
             Binary,
             fileDownloadName: name[(name.LastIndexOf('/') + 1)..],
             entityTag: new EntityTagHeaderValue($"\"{output.Sha256}\""),
             enableRangeProcessing: true);
+        return new Download(file, name);
+    }
+
+    /// <summary>A file on a node or in another region is fetched at the first read. It may have moved.</summary>
+    private sealed class Download(IResult file, string name) : IResult
+    {
+        public async Task ExecuteAsync(HttpContext http)
+        {
+            try
+            {
+                await file.ExecuteAsync(http);
+            }
+            catch (Exception e) when (e is IOException or HttpRequestException && !http.Response.HasStarted)
+            {
+                foreach (var header in s_fileHeaders) http.Response.Headers.Remove(header);
+                throw LeptonException.Of(
+                    ProblemCodes.RegionUnreachable,
+                    $"'{name}' could not be read: {e.Message}",
+                    "Ask again. It may just have moved from its node to the store.",
+                    inner: e);
+            }
+        }
     }
 }

@@ -33,7 +33,6 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
 
         if (IsApi(context) && !context.Response.HasStarted && IsBare(context.Response))
         {
-            context.Response.ContentLength = null;
             await ProblemWriter.Write(context, OfStatus(context, context.Response.StatusCode));
         }
     }

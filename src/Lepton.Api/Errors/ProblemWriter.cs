@@ -29,6 +29,7 @@ internal static class ProblemWriter
         context.Items[s_code] = problem.Code;
         response.StatusCode = problem.Status;
         response.ContentType = MediaType;
+        response.ContentLength = null;
         response.Headers.CacheControl = "no-store";
         if (RetryAfterOf(problem) is { } seconds) response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
         var body = problem with { TraceId = TraceIdOf(context), RetryAfterSeconds = RetryAfterOf(problem) };

@@ -37,6 +37,26 @@ public sealed class OutputTests
         await server.Refused(HttpMethod.Get, $"/api/v1/tasks/{Id}/outputs/a", 416, ProblemCodes.BadParameter, and: r => r.Headers.Add("Range", "bytes=20-"));
     }
 
+    [Fact]
+    public async Task A_file_that_has_left_its_node_before_the_first_read_is_to_be_asked_for_again()
+    {
+        await using var server = await With("a", new string('x', 5000));
+        server.Lepton.OutputWay = _ => new Moved(5000);
+
+        var (response, body) = await server.Get($"/api/v1/tasks/{Id}/outputs/a");
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        Assert.Contains(ProblemCodes.RegionUnreachable, body, StringComparison.Ordinal);
+        Assert.NotNull(response.Headers.RetryAfter);
+        Assert.Null(response.Content.Headers.ContentDisposition);
+    }
+
+    private sealed class Moved(int length) : MemoryStream(new byte[length])
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            throw new HttpRequestException("404 (Not Found)");
+    }
+
     [Theory]
     [InlineData("model.zip")]
     [InlineData("a b/ü/100% sure?.txt")]
