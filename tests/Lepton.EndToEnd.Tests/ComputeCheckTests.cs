@@ -44,7 +44,7 @@ public sealed class ComputeCheckTests : IAsyncDisposable
         await CardsOf("n02", "Suspect WrongResult", "Healthy Passed", "Healthy InUse");
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task After_an_update_of_the_driver_no_task_fails_for_good()
     {
         await Start(6);
@@ -68,7 +68,7 @@ public sealed class ComputeCheckTests : IAsyncDisposable
         Assert.Contains(tasks[0].Attempts, attempt => attempt.Message?.Contains("cuInit answered 803") == true);
     }
 
-    [Theory]
+    [Theory, LongTier]
     [InlineData(null)]
     [InlineData("not an assembly")]
     public async Task Without_ManagedCuda_the_node_works_and_says_so(string? file)

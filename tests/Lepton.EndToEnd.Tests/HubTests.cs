@@ -8,7 +8,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A real silo and agent read from a stand-in for the Hugging Face Hub.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class HubTests
 {
     private const string Region = "us-east";

@@ -4,7 +4,7 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A silo whose data folder is gone, and the two ways on: from nothing, or from a backup.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class LostStoreTests
 {
     private const string Region = "us-east";

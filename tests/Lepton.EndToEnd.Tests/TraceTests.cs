@@ -9,7 +9,7 @@ using OpenTelemetry.Trace;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>An app and two regions send their spans to a real OTLP receiver.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class TraceTests
 {
     private const string Spec = """

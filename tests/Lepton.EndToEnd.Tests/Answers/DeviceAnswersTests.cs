@@ -2,7 +2,7 @@ using Lepton.Client;
 
 namespace Lepton.EndToEnd.Tests.Answers;
 
-[IntegrationTier]
+[LongTier]
 public sealed class DeviceAnswersTests
 {
     /// <summary>One fleet with one GPU serves three questions, because its start costs more than they do.</summary>

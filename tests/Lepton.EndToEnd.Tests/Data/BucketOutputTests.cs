@@ -11,7 +11,7 @@ public sealed class BucketOutputTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, LongTier]
     public async Task The_examples_pass_no_silo_and_a_publication_outlives_an_outage_and_a_restore()
     {
         if (TestBucket.Missing(BucketServer.Minio) is { } reason) Assert.Skip(reason);

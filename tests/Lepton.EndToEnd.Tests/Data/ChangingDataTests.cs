@@ -5,7 +5,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Data;
 
 /// <summary>Data is overwritten or expires while jobs and services still name it.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class ChangingDataTests
 {
     private const string East = "us-east", West = "eu-west";
@@ -60,7 +60,7 @@ public sealed class ChangingDataTests
         Assert.DoesNotContain("Exception", fleet.Output);
     }
 
-    [Fact, LongTier]
+    [Fact]
     public async Task A_service_keeps_a_jobs_output_beyond_retention_and_reads_it_in_another_region()
     {
         await using var fleet = new SiloFleet(East, West);

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Data;
 
 /// <summary>Data sets of 17 MB lie in us-east. Each costs 17 USD to copy, and the store of eu-west holds two.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class DataSetTests : IAsyncDisposable
 {
     private const string East = "us-east", West = "eu-west";

@@ -3,7 +3,7 @@ using Lepton.Client;
 namespace Lepton.EndToEnd.Tests.Data;
 
 /// <summary>A web server lies in us-east, which asks a micro for each byte. Tasks in eu-west read from it.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class EgressTests
 {
     private const string East = "us-east", West = "eu-west";

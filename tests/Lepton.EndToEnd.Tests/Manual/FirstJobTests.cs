@@ -36,7 +36,7 @@ public sealed partial class FirstJobTests
         }
     }
 
-    [Fact]
+    [Fact, LongTier]
     public async Task The_commands_of_the_skill_run_a_training()
     {
         await using var fleet = new Fleet();

@@ -6,7 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Manual;
 
 /// <summary>The examples of the pages about the REST API and the .NET client, run against a real fleet.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed partial class ManualTests
 {
     private const string Address = "http://127.0.0.1:8080";

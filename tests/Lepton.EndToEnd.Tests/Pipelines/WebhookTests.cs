@@ -7,7 +7,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests.Pipelines;
 
-[IntegrationTier]
+[LongTier]
 public sealed class WebhookTests
 {
     private const string Region = "us-east", Secret = "a secret of the test";

@@ -3,7 +3,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Pools;
 
 /// <summary>A pool on moto. Nothing boots there, so the test runs an instance's user data itself.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class Ec2PoolTests : IDisposable
 {
     private const string SoldOut = "us-east-1a";

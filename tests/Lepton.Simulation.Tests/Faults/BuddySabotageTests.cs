@@ -5,7 +5,7 @@ using Lepton.Tests.Shared.Planted;
 namespace Lepton.Simulation.Tests.Faults;
 
 /// <summary>Each planted bug of copies and takeovers is found by the checker that is there for it.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class BuddySabotageTests
 {
     private static readonly Dictionary<string, (Func<Sabotage> Plant, string Rule, FaultRates Rates)> s_bugs = new()

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared.Planted;
 
 namespace Lepton.Simulation.Tests.Faults;
 
-[IntegrationTier]
+[LongTier]
 public sealed class CopySeedsTests
 {
     private static readonly SimulationOptions s_all = new() { WithAll = true, CompareEvery = 0 };

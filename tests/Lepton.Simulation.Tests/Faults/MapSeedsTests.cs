@@ -19,7 +19,7 @@ public sealed class MapSeedsTests
         Delay = 0.3, AgentCrashEvery = TimeSpan.FromSeconds(1), DropEvery = TimeSpan.FromSeconds(0.5),
     };
 
-    [Theory]
+    [Theory, LongTier]
     [InlineData(typeof(IgnoresReleases), Rules.FencedWorkers, false)]
     [InlineData(typeof(LeasesItemsTwice), Rules.OneResultPerItem, false)]
     [InlineData(typeof(LosesRanges), Rules.ResultsStay, false)]

@@ -6,7 +6,7 @@ using Lepton.Tests.Shared.Planted;
 namespace Lepton.Simulation.Tests.Faults;
 
 /// <summary>Each planted bug is found by the checker that is there for it: a checker that never fires proves nothing.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class SabotageTests
 {
     [Fact]

@@ -11,7 +11,7 @@ public sealed class ScheduleSeedsTests
 {
     private static readonly SimulationOptions s_all = new() { WithAll = true, CompareEvery = 0 };
 
-    [Theory]
+    [Theory, LongTier]
     [InlineData(typeof(StartsDueTimesTwice), "has two jobs")]
     [InlineData(typeof(ForgetsDueTimes), "has no job")]
     public void A_planted_bug_is_found_in_a_world_that_is_clean_without_it(Type bug, string words)

@@ -4,7 +4,7 @@ using Lepton.Tests.Shared.Planted;
 
 namespace Lepton.Simulation.Tests.Faults;
 
-[IntegrationTier]
+[LongTier]
 public sealed class TransferSeedsTests
 {
     [Theory]
