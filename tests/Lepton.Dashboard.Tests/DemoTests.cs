@@ -3,7 +3,7 @@ using Lepton.EndToEnd.Tests;
 namespace Lepton.Dashboard.Tests;
 
 [Collection("browser")]
-[IntegrationTier]
+[LongTier]
 public sealed class DemoTests
 {
     [Fact]

@@ -6,7 +6,7 @@ namespace Lepton.Dashboard.Tests;
 
 /// <summary>The first minutes of a new user: three regions and the sample job, with three models.</summary>
 [Collection("browser")]
-[IntegrationTier]
+[LongTier]
 public sealed class SampleTests
 {
     [Fact]

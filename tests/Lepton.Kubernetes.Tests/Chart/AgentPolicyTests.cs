@@ -9,7 +9,7 @@ namespace Lepton.Kubernetes.Tests.Chart;
 
 /// <summary>What the token of an agent's pod may do. All calls are dry runs.</summary>
 [Collection(nameof(FirstRelease))]
-[IntegrationTier]
+[LongTier]
 public sealed class AgentPolicyTests(FirstRelease first)
 {
     private const string Tasks = "pods of tasks only", OwnNode = "its own node only", Volumes = "tasks.volumes only";

@@ -4,7 +4,7 @@ namespace Lepton.Kubernetes.Tests.Chart;
 
 /// <summary>Work that needs the node's network or the user's folder, as its user runs it.</summary>
 [Collection(nameof(FirstRelease))]
-[IntegrationTier]
+[LongTier]
 public sealed class KindsOfWorkTests(FirstRelease first)
 {
     [Fact]

@@ -9,7 +9,7 @@ namespace Lepton.Kubernetes.Tests.Chart;
 
 /// <summary>A release with two silos on PostgreSQL. The database runs beside the lab, at the node's address.</summary>
 [Collection(TestLab.Alone)]
-[IntegrationTier]
+[LongTier]
 public sealed class RedundantRegionTests
 {
     private const string Waits = "until [ -e /tmp/end ]; do sleep 0.2; done";

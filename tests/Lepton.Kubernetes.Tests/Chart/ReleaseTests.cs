@@ -10,7 +10,7 @@ public sealed class WithFirstRelease : ICollectionFixture<FirstRelease>;
 
 /// <summary>The life of a release, with the image that users build.</summary>
 [Collection(nameof(FirstRelease))]
-[IntegrationTier]
+[LongTier]
 public sealed class ReleaseTests(FirstRelease first)
 {
     /// <summary>A task that runs until it is told to end. Another attempt would have another /tmp.</summary>
