@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Lepton.Client;
-using Lepton.Client.Cluster;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Local;
@@ -10,6 +9,7 @@ using Lepton.Local.Regions;
 using Lepton.Local.Sample;
 using Lepton.Local.Sample.Digits;
 using Lepton.Regions;
+using Lepton.Server;
 using Spectre.Console;
 
 if (!OperatingSystem.IsLinux())

@@ -1,6 +1,7 @@
 using Lepton.Client;
 using Lepton.Contracts;
 using Lepton.Grains.Events;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

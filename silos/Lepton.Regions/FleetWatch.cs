@@ -5,6 +5,7 @@ using Lepton.Contracts;
 using Lepton.Links;
 using Lepton.Model;
 using Lepton.Regions.SignIn;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

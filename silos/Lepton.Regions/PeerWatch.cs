@@ -1,4 +1,5 @@
 using Lepton.Client;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Regions;

@@ -1,11 +1,11 @@
 using Lepton.Client;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Regions.Releases;
 using Lepton.Regions.SignIn;
+using Lepton.Server;
 using Orleans.Runtime;
 
 namespace Lepton.Regions;

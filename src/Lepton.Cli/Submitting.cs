@@ -2,6 +2,7 @@ using Lepton.Cli.Output;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Cli;
 

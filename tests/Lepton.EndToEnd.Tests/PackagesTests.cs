@@ -43,24 +43,6 @@ public sealed class PackagesTests : IDisposable
         await WorksBesideTheSiloOfAnApp(region);
     }
 
-    [Fact]
-    public async Task The_light_clients_target_net8_too_and_have_their_documentation()
-    {
-        string[] pack = ["pack", "-c", "Release", "-o", Packages, "--artifacts-path", $"{_folder.FullName}/build"];
-        await Run("dotnet", [.. pack, RepositoryRoot.PathOf("src", "Lepton.Client.Http")]);
-        await Run("dotnet", [.. pack, RepositoryRoot.PathOf("src", "Lepton.Client.Testing")]);
-
-        Assert.Equal(2, Directory.GetFiles(Packages).Length);
-        foreach (var package in Directory.GetFiles(Packages))
-        {
-            await using var zip = await System.IO.Compression.ZipFile.OpenReadAsync(package);
-            var names = zip.Entries.Select(entry => Regex.Replace(entry.FullName, @"Lepton[\w.]*(?=\.\w+$)", ""));
-            Assert.Superset(
-                new HashSet<string> { "PackageReadme.md", "lib/net8.0/.dll", "lib/net8.0/.xml", "lib/net10.0/.xml" },
-                names.ToHashSet());
-        }
-    }
-
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>The README's program is its own worker.</summary>
@@ -137,7 +119,6 @@ public sealed class PackagesTests : IDisposable
         }
     }
 
-    /// <summary>The app targets .NET 10, as those of earlier releases do, and runs on the SDK's runtime.</summary>
     private async Task<string> NewProject(string name, string sdk, params (string Id, string Version)[] packages)
     {
         var folder = _folder.CreateSubdirectory(name).FullName;
@@ -146,8 +127,7 @@ public sealed class PackagesTests : IDisposable
             <Project Sdk="{{sdk}}">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
-                <RollForward>Major</RollForward>
+                <TargetFramework>net11.0</TargetFramework>
                 <UseAppHost>false</UseAppHost>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>

@@ -26,10 +26,9 @@ public sealed class ProjectReferencesTests
         ["Lepton.Door"] = ["Lepton.Model", "Lepton.Links"],
         ["Lepton.Linux"] = [],
         ["Lepton.Folders"] = ["Lepton.Linux"],
-        ["Lepton.Client"] = ["Lepton.Client.Http", "Lepton.Gateway"],
         ["Lepton.Client.Http"] = [],
         ["Lepton.Client.Testing"] = ["Lepton.Client.Http"],
-        ["Lepton.Gateway"] = ["Lepton.Client.Http", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs"],
+        ["Lepton.Server"] = ["Lepton.Client.Http", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs"],
         ["Lepton.Agent"] =
         [
             "Lepton.Model", "Lepton.Contracts", "Lepton.Cuda", "Lepton.Linux", "Lepton.Folders", "Lepton.Scheduling",
@@ -41,14 +40,14 @@ public sealed class ProjectReferencesTests
         ["Lepton.Dashboard"] = [],
         ["Lepton.Cli"] =
         [
-            "Lepton.Client.Http", "Lepton.Gateway", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs", "Lepton.Simulation", "Lepton.Linux", "Lepton.Folders", "Lepton.Cuda", "Lepton.Local",
+            "Lepton.Client.Http", "Lepton.Server", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs", "Lepton.Simulation", "Lepton.Linux", "Lepton.Folders", "Lepton.Cuda", "Lepton.Local",
             "Lepton.Identity", "Lepton.Links",
         ],
         ["Lepton.Sample"] = [],
         ["Lepton.Grains"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Scheduling"],
         ["Lepton.Regions"] =
         [
-            "Lepton.Grains", "Lepton.Hosting", "Lepton.Api", "Lepton.Dashboard", "Lepton.Door", "Lepton.Gateway",
+            "Lepton.Grains", "Lepton.Hosting", "Lepton.Api", "Lepton.Dashboard", "Lepton.Door", "Lepton.Server",
             "Lepton.Linux", "Lepton.Identity", "Lepton.Links",
         ],
         ["Lepton.Silo"] = ["Lepton.Regions"],

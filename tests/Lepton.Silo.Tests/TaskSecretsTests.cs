@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
 using Lepton.Regions.Secrets;
+using Lepton.Server;
 
 namespace Lepton.Silo.Tests;
 

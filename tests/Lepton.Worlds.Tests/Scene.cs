@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Worlds.Playing;
 
 namespace Lepton.Worlds.Tests;

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using Lepton.Client;
-using Lepton.Client.Cluster;
-using Lepton.Gateway;
 using Lepton.Local.Sample;
+using Lepton.Server;
 using static Lepton.Local.Demo.DemoFleet;
 
 namespace Lepton.Local.Demo;

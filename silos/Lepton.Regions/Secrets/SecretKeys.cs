@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Regions.Secrets;

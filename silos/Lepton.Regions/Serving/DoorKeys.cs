@@ -6,10 +6,10 @@ using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Door;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
 using Lepton.Regions.SignIn;
+using Lepton.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Lepton.Regions.Serving;

@@ -1,5 +1,4 @@
 using Lepton.Client;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Grains;
@@ -8,6 +7,7 @@ using Lepton.Hosting.ObjectStores;
 using Lepton.Identity;
 using Lepton.Model;
 using Lepton.Regions.SignIn;
+using Lepton.Server;
 using Lepton.Specs;
 using Microsoft.Extensions.Hosting;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
 using Lepton.Regions.Secrets;
+using Lepton.Server;
 
 namespace Lepton.Regions.Settings;
 

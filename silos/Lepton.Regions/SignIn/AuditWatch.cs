@@ -1,9 +1,9 @@
 using Lepton.Client;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Identity;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Regions.SignIn;

@@ -1,8 +1,8 @@
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

@@ -1,6 +1,6 @@
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Regions.SignIn;

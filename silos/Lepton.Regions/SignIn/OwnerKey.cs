@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Regions.SignIn;
 

@@ -1,4 +1,4 @@
-using Lepton.Gateway;
+using Lepton.Server;
 
 namespace Lepton.Regions.SignIn;
 

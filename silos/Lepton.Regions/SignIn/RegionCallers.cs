@@ -1,8 +1,8 @@
 using Lepton.Api;
 using Lepton.Client;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Regions.SignIn;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Lepton.Api;
 using Lepton.Client;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Regions.SignIn;
 

@@ -3,8 +3,8 @@ using Lepton.Api.Guarding;
 using Lepton.Api.SignIn;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
+using Lepton.Server;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Regions.SignIn;

@@ -3,6 +3,7 @@ using Lepton.Client;
 using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Lepton.Client.Wire;
-using Lepton.Gateway.Pools;
 using Lepton.Model;
+using Lepton.Server.Pools;
 
 namespace Lepton.Regions.Telemetry;
 

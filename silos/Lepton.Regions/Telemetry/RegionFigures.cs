@@ -5,6 +5,7 @@ using Lepton.Contracts;
 using Lepton.Grains;
 using Lepton.Grains.Telemetry;
 using Lepton.Model;
+using Lepton.Server;
 using Orleans;
 using Orleans.Runtime;
 

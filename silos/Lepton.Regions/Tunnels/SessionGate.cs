@@ -3,9 +3,9 @@ using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Identity;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 

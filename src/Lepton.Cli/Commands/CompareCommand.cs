@@ -2,8 +2,8 @@ using System.CommandLine;
 using Lepton.Cli.Comparing;
 using Lepton.Cli.Output;
 using Lepton.Client;
-using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
+using Lepton.Server.Metrics;
 
 namespace Lepton.Cli.Commands;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using Lepton.Cli.Output;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Scheduling.Coordinating;
+using Lepton.Server;
 
 namespace Lepton.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Simulation.Replaying;
 using Lepton.Specs;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Lepton.Client.Cluster;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Simulation.Replaying;
 using Lepton.Simulation.Tuning;
 

@@ -20,7 +20,7 @@ internal sealed class ManifestFilter<TManifest> : TypeManifestProviderBase
     private const string Contracts = "Lepton.Contracts";
 
     /// <summary>These assemblies come with the client's package, and are not part of the program.</summary>
-    private static readonly string?[] s_packaged = [Contracts, "Lepton.Specs", "Lepton.Gateway"];
+    private static readonly string?[] s_packaged = [Contracts, "Lepton.Specs", "Lepton.Server"];
 
     private readonly IServiceProvider _services;
     private readonly bool _callsGrains;

@@ -2,6 +2,7 @@ using Lepton.Client;
 using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 

@@ -1,6 +1,7 @@
 using Lepton.Client;
 using Lepton.Fakes;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Cli.Tests.Commands;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
+using Lepton.Server.Metrics;
 
 namespace Lepton.Cli.Tests.Comparing;
 

@@ -34,7 +34,7 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
                 "Retention -> Buckets", "Retention -> Configuration", "Retention -> Machines", "Storage -> Buckets",
                 "Storage -> Configuration", "Storage -> Retention",
             ]),
-        ["Lepton.Gateway"] = new(
+        ["Lepton.Server"] = new(
             [
                 "Metrics", "Environments", "Costs", "Callers", Others, "Holdings", "Watching", "Lists", "Memory",
                 "Serving", "Services", "Schedules", "Inputs", "Pools", "Settings", "Connecting", "Topics",

@@ -11,14 +11,8 @@ namespace Lepton.House.Tests.Surface;
 [IntegrationTier]
 public sealed class ReleasedSurfaceTests
 {
-    /// <summary>Every project with public types but the adapter over ManagedCuda, which is opt-in.</summary>
-    public static TheoryData<string> Libraries() =>
-    [
-        "Lepton.Api", "Lepton.Client", "Lepton.Client.Http", "Lepton.Contracts", "Lepton.Cuda", "Lepton.Dashboard",
-        "Lepton.Folders", "Lepton.Gateway", "Lepton.Grains", "Lepton.Hosting", "Lepton.Identity", "Lepton.Links",
-        "Lepton.Linux", "Lepton.Local", "Lepton.Model", "Lepton.Optimising", "Lepton.Regions", "Lepton.Scheduling",
-        "Lepton.Silo", "Lepton.Simulation", "Lepton.Specs",
-    ];
+    /// <summary>The client packages. Nothing else is for programs to reference.</summary>
+    public static TheoryData<string> Libraries() => ["Lepton.Client.Http"];
 
     [Theory]
     [MemberData(nameof(Libraries))]

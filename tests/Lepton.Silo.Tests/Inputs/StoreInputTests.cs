@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Hosting.Inputs;
 using Lepton.Hosting.ObjectStores;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests.Inputs;

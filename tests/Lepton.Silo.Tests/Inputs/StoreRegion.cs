@@ -3,10 +3,10 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Lepton.Client;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Tests.Shared;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,8 +1,8 @@
 using Lepton.Client;
-using Lepton.Client.Cluster;
-using Lepton.Client.Watching;
 using Lepton.Client.Wire;
 using Lepton.Model;
+using Lepton.Server;
+using Lepton.Server.Watching;
 
 namespace Lepton.Silo.Tests.SignIn;
 

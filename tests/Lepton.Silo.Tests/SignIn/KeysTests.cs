@@ -1,7 +1,7 @@
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 
 namespace Lepton.Silo.Tests.SignIn;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests.SignIn;

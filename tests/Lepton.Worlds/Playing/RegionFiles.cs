@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Lepton.Client;
-using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Hosting;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Simulation.World;
 using Lepton.Specs;
 

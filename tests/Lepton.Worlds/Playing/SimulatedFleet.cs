@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Lepton.Client;
-using Lepton.Gateway;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Simulation;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;

@@ -2,6 +2,7 @@ using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
+using Lepton.Server;
 using Lepton.Simulation.World;
 
 namespace Lepton.Worlds.Playing;
