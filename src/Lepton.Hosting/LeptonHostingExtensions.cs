@@ -142,6 +142,7 @@ public static class LeptonHostingExtensions
         services.AddSingleton(options);
         services.AddSingleton<RemoteRegions>();
         services.AddHostedService(provider => provider.GetRequiredService<RemoteRegions>());
+        services.AddSingleton<OldRegions>();
         services.AddSingleton<RegionGateway>();
         services.AddSingleton(provider => new HolderGateway(
             provider.GetRequiredService<RegionGateway>(), directory.Self, provider.GetRequiredService<TimeProvider>()));

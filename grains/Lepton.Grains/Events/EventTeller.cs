@@ -77,7 +77,11 @@ internal sealed class EventTeller
         var before = _nodes.GetValueOrDefault(node.Node);
         _nodes[node.Node] = node with { Grants = [], Uses = [] };
         if (before is null && !isNew) yield break;
-        if (before is null) yield return About(node, now, "NodeJoined", EventLevel.Info, $"Node {node.Node} joined.");
+        if (before is null && node.Conditions.OrEmpty() is not [{ Kind: NodeConditionKind.Version }])
+        {
+            yield return About(node, now, "NodeJoined", EventLevel.Info, $"Node {node.Node} joined.");
+        }
+
         foreach (var one in ConditionEvents.Of(node, before))
         {
             yield return About(node, now, one.Kind, one.Level, one.Text);

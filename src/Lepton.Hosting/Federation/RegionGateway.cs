@@ -10,13 +10,17 @@ namespace Lepton.Hosting;
 /// <see cref="Unanswered"/> with the reason, and soon: it repeats or lives with it.
 /// </summary>
 internal sealed class RegionGateway(
-    IGrainFactory own, RegionDirectory directory, RemoteRegions remotes, FederationOptions options, TimeProvider time, MachineHome? home = null)
+    IGrainFactory own, RegionDirectory directory, RemoteRegions remotes, OldRegions old, FederationOptions options,
+    TimeProvider time, MachineHome? home = null)
     : IRegionGateway
 {
     private readonly MachineReferences _machines = new();
 
     public Task<Reply> Ask(Address to, Message message, CancellationToken cancel) =>
-        to.Region == directory.Self ? AskOwn(to, message, cancel) : AskRemote(to, message, cancel);
+        to.Region == directory.Self ? AskOwn(to, message, cancel) : AskOther(to, message, cancel);
+
+    private Task<Reply> AskOther(Address to, Message message, CancellationToken cancel) =>
+        old.Ask(to, message, (at, sent) => AskRemote(at, sent, cancel));
 
     private async Task<Reply> AskOwn(Address to, Message message, CancellationToken cancel)
     {

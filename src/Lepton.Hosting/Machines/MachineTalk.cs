@@ -10,7 +10,7 @@ namespace Lepton.Hosting;
 /// <summary>Answers what machines say on their held connections. Who speaks is what the certificate says, whatever the message says.</summary>
 internal sealed partial class MachineTalk(
     IGrainFactory grains, HolderGateway holders, RegionDirectory directory, AttemptPlaces places, NodeClaims claims,
-    MessageCodec codec, ILogger<MachineTalk> log, ILocalSiloDetails self,
+    MessageCodec codec, ILogger<MachineTalk> log, ILocalSiloDetails self, OldRegions oldRegions,
     MachineRefused? audit = null, SiloWatch? otherSilos = null)
 {
     /// <summary>Serves one connection until it ends.</summary>
@@ -78,6 +78,8 @@ internal sealed partial class MachineTalk(
             : RegionSpeech.Refusal(region, directory.Self, to, message);
         if (refusal is null)
         {
+            // A refusal would count as an answer. After a failure, the region repeats its message once it is upgraded.
+            if (oldRegions.Judge(region, message) is { } tooOld) throw new IOException(tooOld);
             if (RegionSpeech.NeedsHolder(to, message) is { } home && (await holders.Known()).HolderOf(home) != region)
             {
                 // This region may only not have heard of the takeover yet.

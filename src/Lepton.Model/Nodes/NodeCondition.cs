@@ -25,6 +25,9 @@ internal enum NodeConditionKind
 
     /// <summary>Work fails here that succeeds elsewhere. The region raises this kind, not the agent.</summary>
     Failures,
+
+    /// <summary>Its agent is below the <see cref="VersionFloor"/>. The node raises this kind, not the agent.</summary>
+    Version,
 }
 
 /// <summary>A reason why a node cannot do all of its work. A node has at most one of each kind.</summary>

@@ -17,6 +17,7 @@ public sealed partial class NodeMachine
 
     private Reply OnBeat(AgentBeat beat, Moment now, Effects effects)
     {
+        if (VersionFloor.Refusal(node, beat.Spec.AgentVersion) is { } why) return Refuse(beat, why, now, effects);
         if (_row is { } known)
         {
             if (beat.Incarnation < known.Incarnation) return new Stale("incarnation", beat.Incarnation, known.Incarnation);
@@ -113,6 +114,24 @@ public sealed partial class NodeMachine
             NeedsNoTunnel = !_pace.WantsTunnel(now.At) && _grants.Values.All(live => live.Grant.Service is null),
             ReturnWithin = _pace.ReturnWithin,
         };
+    }
+
+    /// <summary>The heartbeat renews no lease. A node that no other agent serves shows the cause.</summary>
+    private Refused Refuse(AgentBeat beat, string why, Moment now, Effects effects)
+    {
+        _row ??= new NodeRow
+        {
+            Node = node, Epoch = Epoch.None.Next(), Phase = NodePhase.Lost, ChangedAt = now.At, Spec = beat.Spec,
+        };
+        var isServed = _beats > 0 && !_news.IsSilent && _row.Phase != NodePhase.Lost;
+        if (!isServed && ConditionRules.Apply(_row, [new(NodeConditionKind.Version, why, now.At)], now.At) is { } row)
+        {
+            _row = row;
+            _news.Touch();
+            effects.Save();
+        }
+
+        return new Refused(RefusalCode.NotAllowed, why);
     }
 
     private Ack OnDropInputs(DropInputs order, Effects effects)

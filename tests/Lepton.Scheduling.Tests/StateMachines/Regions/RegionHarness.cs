@@ -46,5 +46,8 @@ internal static class RegionHarness
         new(Some.Attempt(attempt, index), MachineHarness.Start + (pause ?? TimeSpan.Zero), cause, "", refusedBy, 0, null);
 
     public static RegionSummary Summary(RegionId region, long sequence = 1, long freeMilli = 64_000, long largest = 64_000, long total = 64_000, long epoch = 1) => new(
-        region, new Epoch(epoch), sequence, MachineHarness.Start, 4, 4, Some.Cpus(total, 65536), Some.Cpus(freeMilli, 65536), Some.Cpus(largest, 65536), 0, 0, 0);
+        region, new Epoch(epoch), sequence, MachineHarness.Start, 4, 4, Some.Cpus(total, 65536), Some.Cpus(freeMilli, 65536), Some.Cpus(largest, 65536), 0, 0, 0)
+    {
+        Abilities = JobNeeds.All,
+    };
 }

@@ -79,9 +79,10 @@ internal sealed class PeerContact(
                 "Add it to the fleet in this region's configuration.");
         }
 
+        var from = beat.Summary.Region;
+        if (VersionFloor.Refusal(from, beat.Summary) is { } why) return new Refused(RefusalCode.NotAllowed, why);
         if (_peers.Hear(beat.Summary, now.At)) _agenda.PlanSoon(now, effects);
         _restarts.Meet(beat.Summary, beat.Remembered, beat.RememberedBefore, now, effects);
-        var from = beat.Summary.Region;
         takeShares(from, now, effects);
         return Summary(now) with
         {
