@@ -6,7 +6,7 @@ namespace Lepton.Regions;
 /// Admits the machines' TLS handshakes in batches, as fast as lease renewals allow. After a restart thousands come at
 /// once. Side by side they would starve the region's start and the heartbeats of those that are back.
 /// </summary>
-/// <remarks>The newest goes first: regions, uploads and older agents wait only seconds for a connection.</remarks>
+/// <remarks>The newest goes first: regions and uploads wait only seconds for a connection.</remarks>
 /// <param name="batch">The handshakes that may begin at once.</param>
 /// <param name="window">The open share of the congestion window.</param>
 /// <param name="time">The clock.</param>

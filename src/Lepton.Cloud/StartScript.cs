@@ -8,12 +8,8 @@ internal static class StartScript
     private const string WithDocker =
         "if timeout 60 docker version >/dev/null 2>&1; then engine='--containers docker'; fi";
 
-    /// <summary>An image may have an agent of 0.2.0, which needs the unit's own cgroup delegated.</summary>
     private static readonly string s_service = $"""
         set -- {string.Join(' ', UnitSettings().Select(setting => $"-p {Quoted(setting)}"))}
-        if [ "$(systemd-run --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')" -ge 254 ]; then
-          set -- "$@" -p Delegate=yes -p DelegateSubgroup=lepton-agent
-        fi
         exec systemd-run --unit lepton-agent "$@" --
         """;
 

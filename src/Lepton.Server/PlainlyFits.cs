@@ -66,7 +66,7 @@ internal static class PlainlyFits
         var (ofAgent, ofSilo) = (TaskNeeds.OfAgent(template), TaskNeeds.OfSilo(template));
         foreach (var region in fleet)
         {
-            if (region.View is null || !Abilities.Cover(Abilities.OfSilo(region.View.Summary), ofSilo)) continue;
+            if (region.View is null || !Abilities.Cover(region.View.Summary.Abilities, ofSilo)) continue;
             if (!(template.Regions.IsDefaultOrEmpty || template.Regions.Contains(region.Region)) || Avoids(template, region.Region.Value)
                 || template.Residency?.Allows(region.Region) == false) continue;
             if (!DataRoute.IsOpen(template.Routes, region.Region)) continue;

@@ -274,7 +274,7 @@ internal static class WireMap
             DatabaseUnverified = answer.View?.IsDatabaseUnverified == true ? true : null,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
             Buddies = summary is { Buddies.IsDefaultOrEmpty: false } ? [.. summary.Buddies.Select(b => b.Value)] : null,
-            SupportsBuddies = summary is null ? null : Abilities.OfSilo(summary).Contains(Ability.Buddy),
+            SupportsBuddies = summary is null ? null : true,
             PlainJobs = (answer.View ?? answer.Remembered?.View)?.PlainJobs,
             Clusters = KubernetesMap.ClustersOf(answer.View),
             Certificate = answer.View?.Certificate is { } own

@@ -31,7 +31,6 @@ internal sealed class Simulator
         if (_features.Pools) fleet.Pools = new((ulong)seed, fleet.Regions);
         if (_features.Maps) fleet.Maps = new((ulong)seed);
         if (_features.Roles) fleet.Roles = new((ulong)seed);
-        fleet.WithoutClaims = _features.OlderRegion ? [fleet.Regions[0]] : [];
         if (_features.FleetQuotas) fleet.UseFleetQuotas();
         fleet.HasSetups = _features.Setups;
         fleet.HasHangs = _features.Sickness;
@@ -73,7 +72,6 @@ internal sealed class Simulator
         sickNodes?.Calm();
         _schedules?.Quiet();
         _world.Client.SubmitNoMore();
-        if (_features is { OlderRegion: true, FleetQuotas: true }) CompleteUpgrade();
         if (_world.Budgets is { } budgets) LiftBudgets(budgets);
         if (_world.Pools is { } pools) LiftBudgets(pools);
         services?.Quiet();
@@ -163,19 +161,6 @@ internal sealed class Simulator
 
             if (_world.Buddies is not null) _world.Faults.Regions.EndEvacuations();
             RunFor(Second);
-        }
-    }
-
-    /// <summary>Shares move only among regions of the coordinator's version, so work may wait for this.</summary>
-    private void CompleteUpgrade()
-    {
-        RunFor(20 * Second);
-        foreach (var silo in _world.Silos.Where(silo => silo.File.HasNoClaims))
-        {
-            silo.File = silo.File with { HasNoClaims = false };
-            if (!silo.Up) continue;
-            silo.Crash();
-            silo.Start();
         }
     }
 

@@ -11,6 +11,6 @@ internal static class LogMarks
     // Every note on missing bytes contains this.
     public const string Gap = "of this log";
 
-    // The message of a failed attempt quotes its log after this. Only messages of 0.2.0 are searched for it.
+    // The message of a failed attempt quotes its log after this. Only stored messages of 0.2.0 are searched for it.
     public const string Quote = "; its last line: ";
 }

@@ -38,19 +38,16 @@ public sealed class StartScriptTests : IDisposable
     public void A_machine_on_demand_asks_for_no_spot_notice() => Assert.DoesNotContain(
         Start(Market.OnDemand, Orders.Image).Arguments, word => word.StartsWith("--spot", StringComparison.Ordinal));
 
-    [Theory]
-    [InlineData(249, false)]
-    [InlineData(255, true)]
-    public async Task A_unit_gets_dollar_signs_doubled_and_only_what_its_systemd_knows(int version, bool delegates)
+    [Fact]
+    public async Task A_unit_gets_dollar_signs_doubled()
     {
         var image = Orders.Image with { Folder = _folder, IsService = true };
-        var words = await Run(StandIns(version, exit: 1) + Start(Market.OnDemand, image).UserData);
+        var words = await Run(StandIns(exit: 1) + Start(Market.OnDemand, image).UserData);
 
         Assert.Equal(["--", "agent", "--join-file"], words.SkipWhile(word => word != "--").Take(3));
         Assert.Contains($"note={Odd.Replace("$", "$$", StringComparison.Ordinal)}", words);
         Assert.Contains("OOMPolicy=continue", words);
         Assert.Matches("(?m)^After=network-online.target .*docker.service", string.Join('\n', words));
-        Assert.Equal(delegates, words.Contains("Delegate=yes"));
     }
 
     [Theory]
@@ -65,17 +62,17 @@ public sealed class StartScriptTests : IDisposable
             Command = ["agent", argument], Folder = _folder, IsService = true, LocalDisk = "/nvme",
         };
 
-        var words = await Run(StandIns(255, exit) + Start(Market.OnDemand, image).UserData);
+        var words = await Run(StandIns(exit) + Start(Market.OnDemand, image).UserData);
 
         string? After(string option) => words.SkipWhile(word => word != option).ElementAtOrDefault(1);
         Assert.Equal((state ?? $"{_folder}/gpu-1", engine), (After("--state"), After("--containers")));
     }
 
     /// <param name="exit">The exit code of docker and systemctl. With 0, the latter mounts the local disks.</param>
-    private static string StandIns(int version, int exit) => $$"""
+    private static string StandIns(int exit) => $$"""
         cat >systemd-run <<'END'
         #!/bin/sh
-        if [ "$1" = --version ]; then echo 'systemd {{version}} ({{version}}.4-1)'; else printf '%s\n' "$@"; fi
+        printf '%s\n' "$@"
         END
         printf '#!/bin/sh\nexit {{exit}}\n' >docker
         printf '#!/bin/sh\n[ {{exit}} = 0 ] && : >mounted\n' >systemctl

@@ -35,24 +35,6 @@ public abstract class ServiceTests(MachineLab lab, int version) : MachineTest(la
     }
 
     [Fact]
-    public async Task A_node_of_0_2_0_is_upgraded_and_keeps_its_tasks_and_their_limits()
-    {
-        await JoinWith("22f46593");
-
-        // Together they take more than a new node offers.
-        var jobs = await BeginBoth(Sleeps, "--memory 1400MiB");
-        await Node.Run("grep lepton-agent.service/lepton-attempts /proc/$(pgrep -oxf 'sleep 3600')/cgroup");
-
-        await Node.Run("sudo apt-get install -qq /mnt/lepton_*_amd64.deb; sudo lepton node upgrade-service");
-
-        Assert.StartsWith("/opt/lepton/", await Node.Run($"readlink /proc/{await Node.AgentPid()}/exe"));
-        foreach (var job in jobs) await job.RunsItsFirstAttempt();
-        const string Limit = "cat /sys/fs/cgroup$(cut -d: -f3 /proc/$(pgrep -oxf 'sleep 3600')/cgroup)/memory.max";
-        Assert.Equal($"{1400 << 20}", await Node.Run(Limit));
-        await Begin();
-    }
-
-    [Fact]
     public async Task The_service_gets_the_path_and_the_proxies_of_its_installer()
     {
         const string Proxy = "https_proxy=http://user:p%40$s@127.0.0.1:9";

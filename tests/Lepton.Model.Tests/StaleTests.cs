@@ -6,7 +6,6 @@ public sealed class StaleTests
     public void Tells_an_older_activation_by_more_than_words()
     {
         Assert.True(Stale.RegionEpoch(new Epoch(1), new Epoch(2)).IsRegionEpoch);
-        Assert.True(new Stale("region epoch", 1, 2).IsRegionEpoch);       // as older versions say it
         Assert.False(new Stale("epoch of device GPU-1", 1, 2).IsRegionEpoch);
         Assert.False(new Stale("order", 1, 2).IsRegionEpoch);
     }

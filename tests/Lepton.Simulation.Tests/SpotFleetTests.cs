@@ -126,20 +126,6 @@ public sealed class SpotFleetTests
     }
 
     [Fact]
-    public void A_host_of_the_last_release_gets_the_task_and_no_request_that_it_cannot_read()
-    {
-        var fleet = Fleet(east: _ => true, west: _ => true);
-        fleet.Rewrite = message => message is RegionBeat { Summary: var said } beat && said.Region != TracedFleet.Owner
-            ? beat with { Summary = said with { Abilities = said.Abilities.Remove(Ability.SpotOffers) } }
-            : message;
-        fleet.Sent += (_, message) => Assert.False(message is AskMachines);
-
-        Run(fleet, fleet.Spec());
-
-        Assert.Equal(["east Spot"], Launches(fleet));
-    }
-
-    [Fact]
     public void A_price_that_the_provider_reports_changes_the_choice()
     {
         var job = Job(tick => tick >= 3, tick => tick >= 3, 15);

@@ -29,7 +29,6 @@ public sealed class StoreInputsTests
         var task = Read(kind, $"{fields}\ninputs: {{books: S3://b/Books/}}\n{Run}").Spec!.Groups[0].Template;
 
         Assert.Equal(new PinnedInput("books", "s3://b/Books/"), Assert.Single(task.Inputs));
-        Assert.Contains(Ability.Inputs, TaskNeeds.OfAgent(task));
     }
 
     [Fact]
@@ -103,8 +102,8 @@ public sealed class StoreInputsTests
     {
         var named = Split("", "outputsTo: 's3://r/${key}'").Spec!.Groups[0].Template;
 
-        Assert.Contains(Ability.SplitKey, TaskNeeds.OfAgent(named));
-        Assert.DoesNotContain(Ability.SplitKey, TaskNeeds.OfAgent(Split("").Spec!.Groups[0].Template));
+        Assert.True(named.UsesSplitKey);
+        Assert.False(Split("").Spec!.Groups[0].Template.UsesSplitKey);
         Assert.Equal("s3://r/${index}/", OutputPlaces.Of(default, named, 0, new("s3://b/${index}", null, 1)));
     }
 

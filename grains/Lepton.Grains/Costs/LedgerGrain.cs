@@ -3,24 +3,15 @@ using Lepton.Contracts;
 using Lepton.Grains.Queries;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
-using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
 namespace Lepton.Grains.Costs;
 
 /// <summary>Reads what runs and what ended within a span from the store; wakes no grain of it.</summary>
 [StatelessWorker]
-public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : Grain, ILedgerGrain
+public sealed class LedgerGrain(IRegionStore store, RegionSettings settings, IRegionGateway gateway)
+    : Grain, ILedgerGrain
 {
-    private readonly IRegionGateway? _gateway;
-
-    [ActivatorUtilitiesConstructor]
-    public LedgerGrain(IRegionStore store, RegionSettings settings, IRegionGateway gateway)
-        : this(store, settings) => _gateway = gateway;
-
-    /// <summary>Only a grain from the released constructor has to look for it.</summary>
-    private IRegionGateway Gateway => _gateway ?? ServiceProvider.GetRequiredService<IRegionGateway>();
-
     public async Task<SpentBook> Spent(SpentQuery query)
     {
         if (query.FromLedger) return await OfLedger(query);
@@ -59,7 +50,7 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         var hosts = (own?.Peers.OrEmpty() ?? [])
             .Where(peer => !peer.IsSilent && (peer.TasksSent > 0 || IsOfStandIn(query)));
         var others = await Task.WhenAll(
-            hosts.Select(peer => Gateway.Ask(Address.Of(peer.Region), AskRegion.AtWork, CancellationToken.None)));
+            hosts.Select(peer => gateway.Ask(Address.Of(peer.Region), AskRegion.AtWork, CancellationToken.None)));
         return others.Append(own).OfType<RegionView>()
             .SelectMany(view => view.Activity.OrEmpty())
             .SelectMany(node => node.Usage.OrEmpty())
@@ -104,7 +95,7 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         var answers = await Task.WhenAll(
             from peer in own?.Peers.OrEmpty() ?? []
             where !peer.IsSilent && peer.Summary?.PricesSince > since
-            select Gateway.Ask(Address.Of(peer.Region), AskRegion.Now, CancellationToken.None));
+            select gateway.Ask(Address.Of(peer.Region), AskRegion.Now, CancellationToken.None));
         return answers.OfType<RegionView>().Where(view => view.PriceHistory is not null);
     }
 

@@ -71,12 +71,8 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         CallWebhook call when Machine?.Row is JobRow job && (job.EndedAt is not null || call.Stall is not null)
             && Host.Webhooks is { } webhooks => webhooks.Deliver(call, job),
         ReadMap read when Machine?.Row is JobRow job =>
-            (_ranges ??= new(Setup.Store, Host.ResultFiles, Setup.Clock, base.Ask)).Read(job, read),
-        ExchangeItems { Attempt.Task.Job: var job } ask => base.Ask(ask with
-        {
-            AllowsSegments = Host.ResultFiles is not null
-                && (!job.IsBuddy() || Setup.Gates.Of(job.Owner).HasCurrentBuddy),
-        }),
+            (_ranges ??= new(Setup.Store, Setup.Clock, base.Ask)).Read(job, read),
+        ExchangeItems ask => base.Ask(ask with { AllowsSegments = Host.ResultFiles is not null }),
         PublishOutputs order when Machine?.Row is JobRow job
             && Host.Publisher is { } publisher => Publish(job, order, publisher),
         DeleteJob delete => Delete(delete),

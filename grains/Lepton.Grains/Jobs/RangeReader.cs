@@ -4,8 +4,7 @@ using Lepton.Model;
 namespace Lepton.Grains.Jobs;
 
 /// <summary>Adds the stored ranges to a job's answer about a map, and lets a reader wait for the next one.</summary>
-internal sealed class RangeReader(
-    IRegionStore store, IResultFiles? files, TimeProvider clock, Func<Message, Task<Reply>> machine)
+internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<Message, Task<Reply>> machine)
 {
     private const int RangesAtMost = 1_000;
 
@@ -38,7 +37,6 @@ internal sealed class RangeReader(
                 if (ranges.Count == most) break;
             }
 
-            if (ask.WantsLines is null) ranges = await SegmentWriter.InFiles(ranges, job.Spec, files!);
             if (ranges.Count > 0 || known.IsOver || !ask.Waits || limit.IsCancellationRequested)
             {
                 return known with { Ranges = [.. ranges], IsOver = known.IsOver && ranges.Count < most };

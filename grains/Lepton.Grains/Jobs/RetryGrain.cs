@@ -2,7 +2,6 @@ using Lepton.Contracts;
 using Lepton.Model;
 using Lepton.Scheduling.Maps;
 using Lepton.Scheduling.StateMachines.Jobs;
-using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Orleans.Concurrency;
 
@@ -10,18 +9,9 @@ namespace Lepton.Grains.Jobs;
 
 /// <summary>Carries records of one job over to the next, many in one write.</summary>
 [StatelessWorker]
-public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
+public sealed class RetryGrain(GrainSetup setup) : Grain, IRetryGrain
 {
     private const int RowsPerWrite = 500;
-
-    private readonly GrainSetup? _setup;
-
-    [ActivatorUtilitiesConstructor]
-    public RetryGrain(GrainSetup setup)
-        : this(setup.Store) => _setup = setup;
-
-    /// <summary>Only a grain from the released constructor has to look for its setup.</summary>
-    private GrainSetup Setup => _setup ?? ServiceProvider.GetRequiredService<GrainSetup>();
 
     public async Task<RetryStart?> Prepare(JobId of, JobId to)
     {
@@ -69,7 +59,7 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
         foreach (var map in job.Maps.OrEmpty().Where(map => map.Cursor > 0 && !plan.StartsOver(map.Step)))
         {
             var (retry, step) = (new MapRetry(map), job.Spec.Groups.First(group => group.Name == map.Step));
-            var files = job.MapsVersion > 0 ? Setup.Host.Value.ResultFiles : null;
+            var files = job.MapsVersion > 0 ? setup.Host.Value.ResultFiles : null;
             var segments = files is null ? null : new SegmentWriter(rows, files, job with { Job = to }, step.First);
             var taken = new StoredRanges(rows, of, step.First).Read(isOrdered: false, 0, map.Ranges)
                 .SelectMany(retry.TakeOver)
@@ -103,11 +93,10 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
 
     private async Task<IRegionStore> StoreOf(JobId job)
     {
-        if (!job.IsBuddy()) return store;
-        var setup = Setup;
+        if (!job.IsBuddy()) return setup.Store;
         var self = setup.Settings.Region;
         var holding = (await HolderGateway.Over(setup.Gateway, self, setup.Clock).Known()).Of(job.Owner);
-        return new HeldRows(store, GrainFactory, self, job.Owner, holding?.Since ?? Epoch.None);
+        return new HeldRows(setup.Store, GrainFactory, self, job.Owner, holding?.Since ?? Epoch.None);
     }
 
     private static async IAsyncEnumerable<TaskRow> RowsOf(IRegionStore rows, JobId job)

@@ -40,7 +40,7 @@ internal sealed class SegmentWriter(IRegionStore store, IResultFiles files, JobR
     public async Task Write(IReadOnlyList<RangeRow> rows, bool isNew)
     {
         var number = rows[0].Number!.Value / SegmentRow.Size;
-        var ranges = await InFiles([.. rows.Select(row => row.Results)], job.Spec, files);
+        var ranges = await InFiles([.. rows.Select(row => row.Results)]);
         var highest = Math.Max(ranges.Max(one => one.First), (await _stored.Segment(number - 1))?.HighestFirst ?? 0);
         var late = isNew ? await LateUpTo(number) : -1;
         Row[] written =
@@ -52,7 +52,7 @@ internal sealed class SegmentWriter(IRegionStore store, IResultFiles files, JobR
     }
 
     /// <summary>Moves the inline results of these ranges into one artifact.</summary>
-    public static async Task<List<RangeResults>> InFiles(List<RangeResults> ranges, JobSpec spec, IResultFiles files)
+    private async Task<List<RangeResults>> InFiles(List<RangeResults> ranges)
     {
         using var content = new MemoryStream(ranges.Sum(range => range.Lines?.Length ?? 0));
         var (placed, lines) = (new List<RangeResults>(), 0);
@@ -66,7 +66,7 @@ internal sealed class SegmentWriter(IRegionStore store, IResultFiles files, JobR
 
         if (lines == 0) return ranges;
         content.Position = 0;
-        var file = await files.Put(spec, content);
+        var file = await files.Put(job.Spec, content);
         return placed.ConvertAll(range => range.Lines is null ? range : range with { File = file, Lines = null });
     }
 

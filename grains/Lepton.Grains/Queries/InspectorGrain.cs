@@ -2,7 +2,6 @@ using Lepton.Contracts;
 using Lepton.Grains.Placement;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines;
-using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Orleans.Concurrency;
 using Orleans.Runtime;
@@ -11,14 +10,8 @@ namespace Lepton.Grains.Queries;
 
 /// <summary>Reads the row from the store, and asks a grain only if it is active: this one is where they are.</summary>
 [AtHome, Reentrant]
-[method: ActivatorUtilitiesConstructor]
 public sealed class InspectorGrain(GrainSetup setup) : Grain, IInspectorGrain
 {
-    public InspectorGrain(IRegionStore store, RegionSettings settings, IServiceProvider services)
-        : this(services.GetRequiredService<GrainSetup>() with { Store = store, Settings = settings })
-    {
-    }
-
     public async Task<Inspection> Inspect(ActorKind kind, string key)
     {
         var (store, settings, directory) = (setup.Store, setup.Settings, setup.Host.Value.Directory!);

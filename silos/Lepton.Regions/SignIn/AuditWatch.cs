@@ -19,27 +19,21 @@ internal sealed class AuditWatch(
 {
     private static readonly TimeSpan s_every = TimeSpan.FromSeconds(5);
 
-    /// <summary>A region of 0.5.0 gives its log only to admins, and logs each refusal.</summary>
-    private static readonly TimeSpan s_afterRefusal = TimeSpan.FromHours(1);
-
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var refused = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
         using var timer = new PeriodicTimer(s_every, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             if (identity?.Organisation is null || duty is { IsMine: false }) continue;
             foreach (var region in directory.RegionIds().Where(one => one != directory.Self).Select(one => one.Value))
             {
-                if (refused.GetValueOrDefault(region) + s_afterRefusal > time.GetUtcNow()) continue;
                 try
                 {
                     await copies.Copy(region, filter => self.ListAuditAsync(filter, stoppingToken), stoppingToken);
                 }
                 catch (Exception failure) when (failure is LeptonException or StoreUnavailableException)
                 {
-                    if (failure is not LeptonException { Code: ProblemCodes.NotAllowed }) continue;
-                    refused[region] = time.GetUtcNow();
+                    // The next round copies what this one has missed.
                 }
             }
         }

@@ -38,7 +38,7 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     /// <summary>The former names of the folders that this member has renamed.</summary>
     public IReadOnlyList<string>? Renamed { get; init; }
 
-    /// <summary>The newest save of a gang member; null from an agent of 0.4.0.</summary>
+    /// <summary>The newest save of a gang member; null in an index that 0.4.0 has stored.</summary>
     public SaveTime? Save { get; init; }
 
     /// <summary>How far the program had come when it saved; null if it reported no steps.</summary>
@@ -81,7 +81,7 @@ internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsInherited { get; init; }
 
-    /// <summary>Null for the program's manifest, and from an agent of 0.4.0.</summary>
+    /// <summary>Null for the program's manifest, and in an index that 0.4.0 has stored.</summary>
     public bool? IsLog { get; init; }
 
     /// <summary>Names of one set with the same number are hard links to one file.</summary>

@@ -27,7 +27,7 @@ internal interface IViewedGrain : IGrainWithStringKey
 /// <summary>The messages that the machines of one silo have answered. Key = the silo's parsable address.</summary>
 internal interface ITrafficGrain : IGrainWithStringKey
 {
-    /// <summary>Empty if the silo is gone, or of a version that does not count.</summary>
+    /// <summary>Empty if the silo is gone.</summary>
     Task<ImmutableArray<MessageRate>> Rates();
 
     /// <summary>Begins or prolongs the recording of a machine's messages, and returns them.</summary>

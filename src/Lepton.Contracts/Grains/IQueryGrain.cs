@@ -76,10 +76,9 @@ public sealed record TaskItem(
     [property: Id(15)] ImmutableArray<MetricValue> Metrics,
     [property: Id(16)] ImmutableArray<ArtifactRef> Artifacts)
 {
-    /// <summary>Its grid values and its input; null: a region of an older version does not tell.</summary>
+    /// <summary>Its grid values and its input.</summary>
     [Id(17)] public ImmutableSortedDictionary<string, string>? Parameters { get; init; }
 
-    /// <summary>Empty: a region of an older version does not tell.</summary>
     [Id(18)] public string Queue { get; init; } = "";
 
     /// <summary>The devices that it holds now; null: none, or another region knows.</summary>

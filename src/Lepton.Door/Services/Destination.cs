@@ -45,9 +45,6 @@ internal sealed class PeerDestination(RegionId region) : Destination
 
     public bool HasReady { get; set; }
 
-    /// <summary>False for a region of 0.3.0, which scales only for the requests that it gets.</summary>
-    public bool KnowsOverflow { get; set; }
-
     public ulong Hash { get; } = PromptPrefix.Hash(Encoding.UTF8.GetBytes(region.Value));
 
     /// <summary>Is raised when the region is found to be lost.</summary>

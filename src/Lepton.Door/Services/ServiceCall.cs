@@ -134,8 +134,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         if (_wish.Revision is { } revision) headers.TryAddWithoutValidation(CallHeaders.Revision, NumberOf(revision));
         headers.TryAddWithoutValidation(ServiceAddress.HopHeader, address.Service.ToString());
         if (tools.Keys?.OwnToken is { } key) headers.TryAddWithoutValidation(ServiceHop.KeyHeader, key);
-        var isDemand = !route.Serves || _wish.Session is not null
-            || (_sender.Held is PeerDestination { KnowsOverflow: false } && route.Status.Desired >= _rules.Max);
+        var isDemand = !route.Serves || _wish.Session is not null;
         var mayWait = !route.Serves || _body is null || _wish.Session is not null;
         new ServiceHop(mayWait, isDemand) { Model = address.Model }.Write(proxyRequest);
     }

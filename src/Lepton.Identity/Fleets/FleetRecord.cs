@@ -33,7 +33,7 @@ public sealed record FleetRecord(long Number, IReadOnlyList<FleetEntry> Regions)
     /// </summary>
     public IReadOnlyDictionary<string, long>? Changes { get; init; }
 
-    /// <summary>When each former region was removed. A silo of 0.5.0 that changes the record drops this.</summary>
+    /// <summary>When each former region was removed.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset>? RemovedAt { get; init; }
 
     public FleetEntry? Find(string region) => Regions.FirstOrDefault(entry => entry.Region == region);

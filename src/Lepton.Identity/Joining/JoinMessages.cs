@@ -35,7 +35,7 @@ public sealed record JoinRequest(
     [property: JsonRequired] string Name,
     [property: JsonRequired] byte[] Request)
 {
-    /// <summary>How a region or witness stands in the fleet; null: a node, or a version that did not say so.</summary>
+    /// <summary>How a region or witness stands in the fleet; null: a node.</summary>
     public FleetEntry? Entry { get; init; }
 }
 

@@ -19,8 +19,7 @@ public sealed record Invited(string SecretHash, MachineRole Role, string? Name, 
     public string? Failure { get; init; }
 
     /// <summary>
-    /// That of a bridge is kept as one for a node whose name no node can have. A silo of an earlier release could not
-    /// read the register with another role in it.
+    /// That of a bridge is kept as one for a node whose name no node can have.
     /// </summary>
     internal static Invited Of(string secretHash, MachineRole role, string? name, DateTimeOffset until) =>
         role == MachineRole.Bridge

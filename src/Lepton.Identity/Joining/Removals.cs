@@ -65,7 +65,7 @@ public sealed class Removals
     }
 
     /// <summary>Revokes all certificates that a region has now, whoever has signed them.</summary>
-    /// <param name="keys">Those that are known here: silos of version 0.1.0 know no generations.</param>
+    /// <param name="keys">Those that are known here: a certificate from 0.1.0 has no generation.</param>
     internal void Revoke(Authority organisation, string region, IEnumerable<RemovedKey> keys, DateTimeOffset now)
     {
         Refresh();

@@ -64,10 +64,7 @@ public sealed record ApiKey
     public static readonly TimeSpan KeptAfterExpiry = TimeSpan.FromDays(7);
 
     /// <summary>The one service that the key may call, and nothing else; null: it is a key of the API.</summary>
-    /// <remarks>
-    /// It stands before the hash, as <c>team/name:hash</c>. A region of 0.1.0 would drop a field of its own and take
-    /// the key for a whole one. This way it keeps the limit, and finds that no token has such a hash.
-    /// </remarks>
+    /// <remarks>It is stored before the hash, as <c>team/name:hash</c>.</remarks>
     internal ServiceId? Service =>
         Hash.IndexOf(':', StringComparison.Ordinal) is > 0 and var end && ServiceId.TryParse(Hash[..end], out var only)
             ? only

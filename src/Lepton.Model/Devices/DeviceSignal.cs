@@ -36,7 +36,7 @@ public sealed record DeviceSignal(
 
     [Id(6)] public bool Ok { get; init; }
 
-    /// <summary>The verdict of a compute check. A region of 0.5.0 acts on the kind alone.</summary>
+    /// <summary>The verdict of a compute check.</summary>
     [Id(20), JsonInclude] internal ComputeCheck? Check { get; init; }
 
     /// <summary>Such a region makes a device suspect for a failure, and ignores an event that is missing.</summary>
@@ -70,6 +70,6 @@ public sealed record DeviceLoad(
     [property: Id(5)] long? PowerMilliwatts,
     [property: Id(6)] DeviceReading? Reading)
 {
-    /// <summary>What programs outside of Lepton hold of it; null: nothing, or its agent is older.</summary>
+    /// <summary>What programs outside of Lepton hold of it; null: nothing.</summary>
     [Id(1160)] internal ForeignUse? Foreign { get; init; }
 }

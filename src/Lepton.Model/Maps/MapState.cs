@@ -16,7 +16,7 @@ internal readonly record struct ItemRange(
 [GenerateSerializer, Immutable, Alias("ItemCount")]
 internal sealed record ItemCount([property: Id(0)] int Total, [property: Id(1)] string Digest)
 {
-    /// <summary>The empty rows of a CSV table that are no items. An agent of 0.4.0 does not count them.</summary>
+    /// <summary>The empty rows of a CSV table that are no items. A map that 0.4.0 has stored lacks them.</summary>
     [Id(2)] public int SkippedRows { get; init; }
 }
 

@@ -19,7 +19,7 @@ public sealed record AskKeys([property: Id(0)] ulong Known) : Message
 public sealed record KeysKnown(
     [property: Id(0)] ulong State, [property: Id(1)] ImmutableArray<ApiKey> Keys) : Reply
 {
-    /// <summary>Null if the settings were not asked for, or if the region is of 0.5.0 or before.</summary>
+    /// <summary>Null if the settings were not asked for.</summary>
     [Id(1400)] internal ulong? SettingsState { get; init; }
 
     /// <summary>The versions of the fleet's settings; default if the sender has them all.</summary>

@@ -34,7 +34,6 @@ public sealed record MoveOrder(
     [property: Id(3)] int Pieces,
     [property: Id(4)] string Why)
 {
-    /// <summary>Null from a coordinator of 0.2.0.</summary>
     [Id(350)] internal MoveForecast? Forecast { get; init; }
 
     /// <summary>Set for one half of a swap: the task that moves, and the one whose place it takes.</summary>
@@ -107,7 +106,7 @@ public sealed record CoordinatorView(
 public sealed record PassReport(
     [property: Id(0)] DateTimeOffset At, [property: Id(1)] PlanNumber Plan, [property: Id(2)] string Found)
 {
-    /// <summary>Null if there was nothing to search, and from a coordinator of 0.5.0.</summary>
+    /// <summary>Null if there was nothing to search.</summary>
     [Id(3)] internal SearchTrace? Search { get; init; }
 }
 

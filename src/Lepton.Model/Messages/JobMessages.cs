@@ -128,7 +128,7 @@ public sealed record JobDescription(
     /// <summary>Of tasks with copies, the copies that count, in order.</summary>
     [Id(9)] public ImmutableArray<int> Accepted { get; init; } = [];
 
-    /// <summary>Whether retention leaves it alone; null: its region is of 0.1.0, and knows no such thing.</summary>
+    /// <summary>Whether retention leaves it alone.</summary>
     [Id(10)] public bool? IsKept { get; init; }
 
     /// <summary>When retention removes it; null: it is not over, it is kept, or its region does not say.</summary>
@@ -143,7 +143,7 @@ public sealed record JobDescription(
     /// <summary>See <see cref="JobRow.Webhooks"/>.</summary>
     [Id(13)] public ImmutableSortedDictionary<string, string>? Webhooks { get; init; }
 
-    /// <summary>False if a silo of 0.5.0 or older has answered, which cannot read <see cref="UpdateJob"/>.</summary>
+    /// <summary>Always true. A region of 0.6.0 sends no <see cref="UpdateJob"/> without it.</summary>
     [Id(1530)] internal bool TakesUpdates { get; init; }
 
     /// <summary>See <see cref="JobRow.Paid"/>.</summary>

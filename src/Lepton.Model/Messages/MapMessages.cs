@@ -12,7 +12,7 @@ internal sealed record ExchangeItems(
     [property: Id(0)] AttemptId Attempt, [property: Id(1)] RegionId Region, [property: Id(2)] ItemExchange Exchange)
     : Message
 {
-    /// <summary>The job's host sets it if the job has no buddy that lacks <see cref="Ability.MapSegments"/>.</summary>
+    /// <summary>The job's host sets it if it can store files of results.</summary>
     [Id(3)] public bool AllowsSegments { get; init; }
 }
 
@@ -77,7 +77,7 @@ internal sealed record ReadMap(
     /// <summary>The answer may wait a moment for the next range.</summary>
     [Id(4)] public bool Waits { get; init; }
 
-    /// <summary>False leaves inline results out. Null is a reader of 0.3.0, which needs them as artifacts.</summary>
+    /// <summary>False leaves inline results out.</summary>
     [Id(5)] public bool? WantsLines { get; init; }
 }
 

@@ -81,12 +81,10 @@ public sealed record Stale([property: Id(0)] string What, [property: Id(1)] long
     /// <summary>In reply to a second end of an attempt: when the attempt ran, by the end that counts.</summary>
     [Id(790)] internal (DateTimeOffset From, DateTimeOffset Until)? Ran { get; init; }
 
-    /// <summary>The sender belongs to an older activation of its region. Older versions say so in <see cref="What"/> only.</summary>
-    public bool IsRegionEpoch => Number == StaleNumber.RegionEpoch || (Number == StaleNumber.Other && What == RegionEpochWords);
+    /// <summary>The sender belongs to an older activation of its region.</summary>
+    public bool IsRegionEpoch => Number == StaleNumber.RegionEpoch;
 
-    private const string RegionEpochWords = "region epoch";
-
-    public static Stale RegionEpoch(Epoch given, Epoch known) => new(RegionEpochWords, given.Value, known.Value) { Number = StaleNumber.RegionEpoch };
+    public static Stale RegionEpoch(Epoch given, Epoch known) => new("region epoch", given.Value, known.Value) { Number = StaleNumber.RegionEpoch };
 }
 
 /// <summary>Which number was too old, where somebody decides by it.</summary>

@@ -65,7 +65,7 @@ internal sealed record MirrorOpened(
     [property: Id(1)] long Applied,
     [property: Id(2)] ImmutableArray<string> Tail) : Reply
 {
-    /// <summary>The abilities of the receiver's silo. Release 0.2.0 leaves them unset.</summary>
+    /// <summary>The abilities of the receiver's silo.</summary>
     [Id(3)] public ImmutableArray<string> Abilities { get; init; }
 }
 

@@ -52,7 +52,7 @@ public sealed record StopAttempt(
     [property: Id(1)] AttemptEndCause Cause,
     [property: Id(2)] bool Force) : Message
 {
-    /// <summary>In words, for its submitter; null: the cause says all, or the sender is of an earlier version.</summary>
+    /// <summary>In words, for its submitter; null: the cause says all.</summary>
     [Id(3)] public string? Why { get; init; }
 }
 
@@ -145,13 +145,13 @@ public sealed record AgentBeat(
 
     [Id(420)] internal ImmutableArray<NodeCondition> Conditions { get; init; }
 
-    /// <summary>When the machine was started, by its own clock; null: an agent of an earlier version.</summary>
+    /// <summary>When the machine was started, by its own clock.</summary>
     [Id(70)] public DateTimeOffset? BootedAt { get; init; }
 
     /// <summary>How the newest repair of this agent process has ended; null: there was none, or it goes on.</summary>
     [Id(71)] public RepairOutcome? Repaired { get; init; }
 
-    /// <summary>What is left of the agent's lease; null: an agent of 0.1.0, which cannot pause tasks.</summary>
+    /// <summary>What is left of the agent's lease.</summary>
     [Id(80)] public TimeSpan? LeaseLeft { get; init; }
 
     /// <summary>Null: the machine is no node of a Kubernetes cluster.</summary>
@@ -181,7 +181,7 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
     /// <summary>A port for each member of its gang, by rank; 0 for a member whose node has given it none.</summary>
     [Id(810)] internal ImmutableArray<int> MemberPorts { get; init; }
 
-    /// <summary>The agents of all members have <see cref="Ability.GangKey"/>.</summary>
+    /// <summary>Its members meet at an address, and so can share a key.</summary>
     [Id(720), JsonInclude] internal bool GangTakesKey { get; init; }
 
     /// <summary>Where the members of its role meet, if it is not the first role; else 0.</summary>
@@ -209,9 +209,6 @@ public sealed record AskPlace([property: Id(0)] NodeId Node, [property: Id(1)] A
 [GenerateSerializer, Immutable, Alias("MeetingPlace")]
 public sealed record MeetingPlace([property: Id(0)] string? Address, [property: Id(1)] int Port) : Reply
 {
-    /// <summary>The node's agent has <see cref="Ability.GangKey"/>.</summary>
-    [Id(720)] internal bool TakesKey { get; init; }
-
     /// <summary>The ports of the job's gang members on this node, by task index.</summary>
     [Id(810)] internal ImmutableArray<(int Index, int Port)> MemberPorts { get; init; }
 
@@ -271,7 +268,7 @@ public sealed record LeaseReply(
     /// <summary>The lease is the long one of an announced outage.</summary>
     [Id(82)] public bool IsLong { get; init; }
 
-    /// <summary>How often the node wants metrics; null: a silo that takes no <see cref="BeatDelta"/>.</summary>
+    /// <summary>How often the node wants metrics.</summary>
     [Id(90)] internal TimeSpan? MetricsEvery { get; init; }
 
     /// <summary>No replica and no session needs a tunnel, so the agent dials none.</summary>
@@ -309,10 +306,10 @@ public sealed record DescribeNode([property: Id(0)] NodeId Node) : Message
 [GenerateSerializer, Immutable, Alias("NodeDescription")]
 public sealed record NodeDescription([property: Id(0)] NodeRow Row, [property: Id(1)] ImmutableArray<DeviceLoad> Loads) : Reply
 {
-    /// <summary>False from a region of 0.1.0, which would pass over <see cref="HoldNode.Deadline"/>.</summary>
+    /// <summary>Always true. A region of 0.6.0 sends no <see cref="HoldNode.Deadline"/> without it.</summary>
     [Id(2)] public bool TakesDeadline { get; init; }
 
-    /// <summary>False from a region of 0.3.0, which would ignore <see cref="HoldNode.At"/> and drain at once.</summary>
+    /// <summary>Always true. A region of 0.6.0 sends no <see cref="HoldNode.At"/> without it.</summary>
     [Id(720)] internal bool SchedulesDrains { get; init; }
 }
 

@@ -14,7 +14,7 @@ internal sealed record AnnounceOutage([property: Id(0)] TimeSpan Lease, [propert
     : Message;
 
 /// <param name="Until">When the long leases end; null: no task runs, so none was needed.</param>
-/// <param name="Unleased">Busy nodes that keep the short lease: they were silent, or their agent is older.</param>
+/// <param name="Unleased">Busy nodes that keep the short lease: they were silent, or their agent is leaving.</param>
 /// <param name="UnleasedRegions">Regions that share tasks with this one, and agreed on no long lease.</param>
 [GenerateSerializer, Immutable, Alias("OutageAnnounced")]
 internal sealed record OutageAnnounced(

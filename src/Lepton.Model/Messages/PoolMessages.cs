@@ -68,7 +68,7 @@ internal sealed record RetireNode([property: Id(0)] NodeId Node, [property: Id(1
     /// <summary>Its attempts are preempted, with at most this grace; null: they run to their end.</summary>
     [Id(2)] public TimeSpan? Grace { get; init; }
 
-    /// <summary>When this copy of the order was sent; null from 0.2.0.</summary>
+    /// <summary>When this copy of the order was sent.</summary>
     [Id(300)] public DateTimeOffset? SentAt { get; init; }
 
     /// <summary>The pool removes a row that the order creates only within this time.</summary>

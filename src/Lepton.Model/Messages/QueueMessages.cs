@@ -44,7 +44,7 @@ public sealed record QueueState(
     [property: Id(5)] DateTimeOffset? OldestSince,
     [property: Id(6)] ImmutableArray<QueueHolding> Holdings)
 {
-    /// <summary>The only teams whose tasks run in it; empty: all. Unset if the region is of version 0.1.0.</summary>
+    /// <summary>The only teams whose tasks run in it; empty: all.</summary>
     [Id(7)] internal ImmutableArray<TenantId> Teams { get; init; }
 
     /// <summary>The part of <see cref="Share"/> that stands for past usage.</summary>
@@ -56,7 +56,7 @@ public sealed record QueueState(
     /// <summary>The bound on waiting if the queue puts short work first; else null.</summary>
     [Id(310)] internal TimeSpan? MaxWait { get; init; }
 
-    /// <summary>Its limits, with those of its cohorts. Null if the region is of version 0.3.0 or older.</summary>
+    /// <summary>Its limits, with those of its cohorts.</summary>
     [Id(720)] internal QueueLimits? Limits { get; init; }
 
     [Id(721)] internal bool HasUserTurns { get; init; }

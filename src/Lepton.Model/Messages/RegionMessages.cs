@@ -134,7 +134,7 @@ public sealed record TaskRuns(
     [property: Id(1)] NodeId Node,
     [property: Id(2)] DateTimeOffset StartedAt) : Message
 {
-    /// <summary>Only 0.2.0 sets it, and its id stays reserved.</summary>
+    /// <summary>Only rows of 0.2.0 have it, and its id stays reserved.</summary>
     [Id(221)] internal long? SpotUsdMicrosPerHour { get; init; }
 
     [Id(965)] internal CheckpointRead Read { get; init; }
@@ -328,10 +328,10 @@ public sealed record Overlays([property: Id(0)] ImmutableArray<Overlay> Items) :
     /// <summary>The progress of the job of each task, in the order of the question.</summary>
     [Id(310)] internal ImmutableArray<ProgressView?> Jobs { get; init; }
 
-    /// <summary>Where these jobs run; null for one that has no placed task. Unset up to 0.4.0.</summary>
+    /// <summary>Where these jobs run; null for one that has no placed task.</summary>
     [Id(1100)] internal ImmutableArray<JobPlacement?> Placements { get; init; }
 
-    /// <summary>When these jobs will start; null for one that is placed, or if unknown. Unset up to 0.5.0.</summary>
+    /// <summary>When these jobs will start; null for one that is placed, or if unknown.</summary>
     [Id(1400)] internal ImmutableArray<StartEstimate?> Starts { get; init; }
 
     /// <summary>Set if the question was about one job, and that has a deadline.</summary>
@@ -355,7 +355,7 @@ public sealed record AskRegion : Message
     /// <summary>The names of a few nodes that somebody looks at, whose metrics should be fresh.</summary>
     [Id(2)] internal ImmutableArray<string> Watched { get; init; }
 
-    /// <summary>A <see cref="BriefView"/> is enough. A region of 0.1.0 sends the whole one.</summary>
+    /// <summary>A <see cref="BriefView"/> is enough.</summary>
     [Id(3)] internal bool MayBeBrief { get; init; }
 }
 
@@ -390,7 +390,7 @@ public sealed record NodeView(
 
     [Id(420)] internal ImmutableArray<NodeCondition> Conditions { get; init; }
 
-    /// <summary>What its agent can do, by name. Unset if the region is of version 0.1.0.</summary>
+    /// <summary>What its agent can do, by name.</summary>
     [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
 
     /// <summary>The only teams whose tasks it takes; empty: all.</summary>
@@ -454,10 +454,10 @@ public sealed record RegionView(
     /// <summary>Why its store takes no writes; null: it does, or nobody looked.</summary>
     [Id(4)] public string? StoreTrouble { get; init; }
 
-    /// <summary>Null: its disk reports no size, or the region is of 0.6.0 or older.</summary>
+    /// <summary>Null: its disk reports no size, or the region is of 0.6.0.</summary>
     [Id(2300)] internal DiskSpace? Disk { get; init; }
 
-    /// <summary>The gravest recent failure of its state machines; null: none, or it is of an earlier version.</summary>
+    /// <summary>The gravest recent failure of its state machines; null: none.</summary>
     [Id(1300)] internal CycleFailure? Failure { get; init; }
 
     /// <summary>What the checks of its buckets have found; unset = not told.</summary>
@@ -466,7 +466,7 @@ public sealed record RegionView(
     /// <summary>The silo does not check the certificate of a database on another machine.</summary>
     [Id(720)] internal bool IsDatabaseUnverified { get; init; }
 
-    /// <summary>The kinds that the default queue can only borrow from other queues; unset up to 0.4.0.</summary>
+    /// <summary>The kinds that the default queue can only borrow from other queues.</summary>
     [Id(985)] internal ImmutableArray<string> DefaultBorrows { get; init; }
 
     /// <summary>What the devices of its nodes do, where that was asked; unset = not told.</summary>
@@ -475,13 +475,13 @@ public sealed record RegionView(
     /// <summary>Silent nodes that the region waits for, because they are most of its nodes.</summary>
     [Id(20)] public int AwaitedNodes { get; init; }
 
-    /// <summary>Null: the region has no certificate, or is of version 0.1.0.</summary>
+    /// <summary>Null: the region has no certificate.</summary>
     [Id(21)] internal RegionCertificate? Certificate { get; init; }
 
-    /// <summary>The answer to <see cref="AskRegion.Leaving"/>; null: not asked, or the region is of 0.1.0.</summary>
+    /// <summary>The answer to <see cref="AskRegion.Leaving"/>; null: not asked.</summary>
     [Id(22)] internal RegionLosses? Losses { get; init; }
 
-    /// <summary>The stores that it can sign for; unset: it is of an earlier version.</summary>
+    /// <summary>The stores that it can sign for.</summary>
     [Id(200)] internal ImmutableArray<StoreName> Stores { get; init; }
 
     /// <summary>Its links to other regions.</summary>
@@ -496,7 +496,7 @@ public sealed record RegionView(
     /// <summary>Nodes of these that have no agent, where <see cref="Activity"/> was asked for.</summary>
     [Id(111)] internal ImmutableArray<NodeView> WithoutAgent { get; init; }
 
-    /// <summary>The budgets of its teams; unset: it is of an earlier version.</summary>
+    /// <summary>The budgets of its teams.</summary>
     [Id(130)] internal ImmutableArray<BudgetState> Budgets { get; init; }
 
     /// <summary>Null: it keeps no ledger.</summary>
@@ -508,7 +508,6 @@ public sealed record RegionView(
     /// <summary>Only replicas and copy jobs are missing before <see cref="LedgerOnlyBefore"/>.</summary>
     [Id(2260)] internal bool KeepsJobs { get; init; }
 
-    /// <summary>Unset: the region is of a version that does not report them.</summary>
     [Id(133)] internal ImmutableArray<WebhookName> Webhooks { get; init; }
 
     /// <summary>It is a <see cref="BriefView"/>, so <see cref="Nodes"/> has only some.</summary>
@@ -517,16 +516,16 @@ public sealed record RegionView(
     /// <summary>A brief view has this instead of <see cref="Activity"/>.</summary>
     [Id(141)] internal DeviceCounts? DeviceCounts { get; init; }
 
-    /// <summary>The same for each pool of devices; unset up to 0.4.0.</summary>
+    /// <summary>The same for each pool of devices.</summary>
     [Id(1100)] internal ImmutableArray<PoolCounts> PoolCounts { get; init; }
 
-    /// <summary>The nodes that are kept for waiting work; unset up to 0.4.0.</summary>
+    /// <summary>The nodes that are kept for waiting work.</summary>
     [Id(1101)] internal ImmutableArray<HoldView> Holds { get; init; }
 
     /// <summary>The contents of its cache store, with their URIs.</summary>
     [Id(1200)] internal ImmutableArray<StoredCopy> StoredCopies { get; init; }
 
-    /// <summary>See <see cref="RegionRow.EvacuationNumber"/>; null: its version stores no evacuation.</summary>
+    /// <summary>See <see cref="RegionRow.EvacuationNumber"/>.</summary>
     [Id(260)] internal long? EvacuationNumber { get; init; }
 }
 
@@ -538,7 +537,7 @@ public sealed record QueueView([property: Id(0)] string Name, [property: Id(1)] 
     /// <summary>The only teams whose tasks run in it; empty: all.</summary>
     [Id(2)] internal ImmutableArray<TenantId> Teams { get; init; } = [];
 
-    /// <summary>Its limits, with those of its cohorts. Null if the region is of version 0.3.0 or older.</summary>
+    /// <summary>Its limits, with those of its cohorts.</summary>
     [Id(720)] internal QueueLimits? Limits { get; init; }
 }
 

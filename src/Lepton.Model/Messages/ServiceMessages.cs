@@ -67,7 +67,7 @@ internal sealed record ServiceStatus([property: Id(0)] RegionId Region, [propert
     /// <summary>The demand for which it asks other regions to run replicas.</summary>
     [Id(841)] public ImmutableArray<OverflowDemand> Overflow { get; init; }
 
-    /// <summary>The share of other regions' overflow that it can serve; null: it is of 0.3.0.</summary>
+    /// <summary>The share of other regions' overflow that it can serve.</summary>
     [Id(842)] public double? Admits { get; init; }
 
     /// <summary>It was away at the submit, and has not found that it could run a replica.</summary>

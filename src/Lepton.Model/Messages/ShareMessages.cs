@@ -7,7 +7,7 @@ namespace Lepton.Model;
 [GenerateSerializer, Alias("ShareRole")]
 internal enum ShareRole
 {
-    /// <summary>A share that a region of 0.4.0 has moved. It is guarantee and limit at once.</summary>
+    /// <summary>A moved share as 0.4.0 has stored it. It is guarantee and limit at once.</summary>
     Undivided,
 
     /// <summary>The guarantee. Work beyond it borrows.</summary>
@@ -57,8 +57,8 @@ internal sealed record ShareTransfer(
 [GenerateSerializer, Immutable, Alias("AskShares")]
 internal sealed record AskShares : Message
 {
-    /// <summary>What the other regions hold of the fleet quotas. Unset if the coordinator is of 0.4.0.</summary>
-    [Id(0)] public ImmutableArray<QueueUse> Elsewhere { get; init; }
+    /// <summary>What the other regions hold of the fleet quotas.</summary>
+    [Id(0)] public ImmutableArray<QueueUse> Elsewhere { get; init; } = [];
 }
 
 /// <summary>Coordinator to region: its part of the plan. Replies <see cref="Ack"/>.</summary>
@@ -66,7 +66,7 @@ internal sealed record AskShares : Message
 [GenerateSerializer, Immutable, Alias("GiveShares")]
 internal sealed record GiveShares([property: Id(0)] ImmutableArray<ShareTransfer> Transfers) : Message
 {
-    /// <summary>The stamp of the report that it answers. Unset if the coordinator is of 0.4.0.</summary>
+    /// <summary>The stamp of the report that it answers.</summary>
     [Id(1)] public (Epoch Epoch, long Number) Stamp { get; init; }
 
     /// <summary>The shares that are called back, or have not arrived yet.</summary>
@@ -105,37 +105,13 @@ internal sealed record ShareStop(
 [GenerateSerializer, Immutable, Alias("BudgetShares")]
 internal sealed record BudgetShares([property: Id(0)] ImmutableArray<BudgetState> States) : Reply;
 
-/// <param name="Peers">The connected regions whose version can move shares.</param>
-/// <param name="Shares">Only a region of 0.4.0 fills it.</param>
+/// <param name="Peers">The connected regions.</param>
 [GenerateSerializer, Immutable, Alias("ShareReport")]
 internal sealed record ShareReport(
     [property: Id(0)] RegionId Region,
     [property: Id(1)] ImmutableArray<RegionId> Peers,
-    [property: Id(2)] ImmutableArray<ShareState> Shares,
     [property: Id(3)] ImmutableArray<ShareTransfer> Transfers) : Reply
 {
-    /// <summary>Null if the region is of 0.4.0, or has no share that moves.</summary>
+    /// <summary>Null if the region has no share that moves.</summary>
     [Id(4)] public SharePosition? Position { get; init; }
 }
-
-/// <summary>A region's share of one fleet quota, as 0.4.0 reports it.</summary>
-/// <param name="Unused">Negative while the queue borrows.</param>
-/// <param name="Unpromised">The region's capacity beyond the quotas of all its queues.</param>
-/// <param name="Idle">The capacity that no queue uses.</param>
-[GenerateSerializer, Immutable, Alias("ShareState")]
-internal sealed record ShareState(
-    [property: Id(0)] FleetQuotaKey Quota,
-    [property: Id(1)] long Unused,
-    [property: Id(2)] long Unpromised,
-    [property: Id(3)] long Idle,
-    [property: Id(4)] long Share,
-    [property: Id(5)] ImmutableArray<ShareDemand> Demands);
-
-/// <summary>Equal tasks or gangs of a job that wait, as 0.4.0 reports them.</summary>
-[GenerateSerializer, Immutable, Alias("ShareDemand")]
-internal sealed record ShareDemand(
-    [property: Id(0)] JobId Job,
-    [property: Id(1)] int Priority,
-    [property: Id(2)] DateTimeOffset SubmittedAt,
-    [property: Id(3)] long Each,
-    [property: Id(4)] int Count);

@@ -4,7 +4,7 @@ using Orleans;
 namespace Lepton.Model;
 
 /// <summary>
-/// The owner of a job to a region with <see cref="Ability.SpotOffers"/>: rent the machines that the run's
+/// The owner of a job to another region: rent the machines that the run's
 /// <see cref="TaskTemplate.Offers"/> name. Replies <see cref="MachineSupply"/>, or <see cref="Refused"/>.
 /// </summary>
 /// <remarks>The owner repeats it while it wants the machines, and sends the tasks when they have joined.</remarks>

@@ -74,7 +74,7 @@ public sealed record AttemptStarted(
     /// <summary>A guest record adds its region's price for the owner.</summary>
     [Id(240)] internal AttemptRate? Rate { get; init; }
 
-    /// <summary>The message is repeated for each progress report, which an owner of 0.2.0 can safely skip.</summary>
+    /// <summary>The message is repeated for each progress report.</summary>
     [Id(310)] internal StepProgress? Progress { get; init; }
 
     /// <summary>Only the progress is new.</summary>

@@ -37,7 +37,7 @@ public sealed record NodeSpec(
     /// <summary>What its agent has a command for.</summary>
     [Id(70)] public ImmutableArray<DeviceRepair> Repairs { get; init; } = [];
 
-    /// <summary>What its agent can do, by name. Agents of version 0.1.0 name nothing.</summary>
+    /// <summary>What its agent can do, by name. Unset in a row that 0.1.0 has stored.</summary>
     [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
 
     /// <summary>The only teams whose tasks it takes; empty: all.</summary>

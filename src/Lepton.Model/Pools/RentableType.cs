@@ -13,13 +13,12 @@ internal sealed record RentableType(
     [property: Id(2)] int Owned,
     [property: Id(3)] bool IsOpen)
 {
-    /// <summary>Null from a region of 0.3.0.</summary>
     [Id(4)] public long? UsdMicrosPerHour { get; init; }
 
     /// <summary>Its pool's budget does not allow one more such machine.</summary>
     [Id(5)] public bool IsOverBudget { get; init; }
 
-    /// <summary>The pool's <c>joinWithin</c>. This and the following are unset up to 0.5.0.</summary>
+    /// <summary>The pool's <c>joinWithin</c>.</summary>
     [Id(1900)] public TimeSpan? JoinWithin { get; init; }
 
     /// <summary>How long the newest machine of the type took to join; null: none has.</summary>

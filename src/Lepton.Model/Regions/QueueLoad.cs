@@ -3,20 +3,21 @@ using Orleans;
 
 namespace Lepton.Model;
 
-/// <summary>What a region tells the others of its queues. A region that tells this takes claims.</summary>
+/// <summary>What a region tells the others of its queues.</summary>
+/// <param name="Transfers">Not read. A region of 0.6.0 may fill it.</param>
 [GenerateSerializer, Immutable, Alias("QueueLoad")]
 internal sealed record QueueLoad(
     [property: Id(0)] ImmutableArray<QueueUse> Use,
     [property: Id(1)] ImmutableArray<QueueRanks> Ranks,
     [property: Id(2)] ImmutableArray<ShareTransfer> Transfers)
 {
-    /// <summary>It tells a stand-in's claims from those of the home. A region of 0.4.0 does not.</summary>
+    /// <summary>Always true. A stand-in of 0.6.0 makes no claims without it.</summary>
     [Id(985)] public bool TakesStandIns { get; init; }
 
-    /// <summary>Its present shares of fleet quotas. Unset if the region is of 0.4.0.</summary>
+    /// <summary>Its present shares of fleet quotas.</summary>
     [Id(986)] public ImmutableArray<QuotaShare> Shares { get; init; }
 
-    /// <summary>A hash of its fleet quotas and of the cohorts that have one. Null from a region of 0.5.0.</summary>
+    /// <summary>A hash of its fleet quotas and of the cohorts that have one.</summary>
     [Id(987)] public ulong? QuotaHash { get; init; }
 }
 
@@ -25,7 +26,7 @@ internal sealed record QueueLoad(
 internal sealed record QuotaShare(
     [property: Id(0)] string Queue, [property: Id(1)] string Kind, [property: Id(2)] long Amount)
 {
-    /// <summary>The whole quota by the region's settings. A region of 0.5.0 does not tell it.</summary>
+    /// <summary>The whole quota by the region's settings.</summary>
     [Id(3)] public long? Total { get; init; }
 }
 

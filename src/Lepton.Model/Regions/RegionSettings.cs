@@ -151,12 +151,6 @@ public sealed record RegionSettings
     /// <summary>How long a retry waits for another node, and the length of a first quarantine.</summary>
     [Id(400)] internal TimeSpan AvoidBadNodeFor { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Lets simulations and benchmarks run a region that schedules as one of 0.3.0 does.</summary>
-    [Id(830)] internal bool HasNoClaims { get; init; }
-
-    /// <summary>Benchmarks set this for the rules of 0.4.0, which know no copies and fetch nothing ahead.</summary>
-    [Id(1200)] internal bool FetchesAfterPlacement { get; init; }
-
     /// <summary>
     /// How long running work goes on after an orderly stop, and how long the region waits when most nodes are silent.
     /// </summary>

@@ -43,15 +43,15 @@ public sealed record RegionSummary(
     /// <summary>What others could get by putting off what runs there; unset = not told.</summary>
     [Id(23)] public ImmutableArray<Yielding> Yields { get; init; }
 
-    /// <summary>The abilities that its silo knows, by name. Silos of version 0.1.0 name nothing.</summary>
+    /// <summary>The abilities that its silo knows, by name.</summary>
     [Id(30)] public ImmutableArray<string> Abilities { get; init; }
 
-    /// <summary>The different lists of abilities that its nodes have. Unset if the silo does not report them.</summary>
+    /// <summary>The different lists of abilities that its nodes have.</summary>
     [Id(31)] public ImmutableArray<ImmutableArray<string>> NodeAbilities { get; init; }
 
     /// <summary>
     /// Its queues, sorted: <c>name</c> for one that is open to all, else <c>name/team</c> for each of its teams. Unset
-    /// if the silo does not report them, or they are too many.
+    /// if they are too many.
     /// </summary>
     [Id(32)] internal ImmutableArray<string> OpenQueues { get; init; }
 
@@ -90,13 +90,12 @@ public sealed record RegionSummary(
     /// <summary>What those machines cost together.</summary>
     [Id(262)] internal long RentUsdMicrosPerHour { get; init; }
 
-    /// <summary>Unset from a region of 0.3.0.</summary>
     [Id(820)] internal ImmutableArray<LinkRate> LinkRates { get; init; }
 
-    /// <summary>Null from a region of 0.3.0.</summary>
+    /// <summary>Null from a region that is alone.</summary>
     [Id(830)] internal QueueLoad? Load { get; init; }
 
-    /// <summary>What its nodes have granted. Null up to 0.4.0.</summary>
+    /// <summary>What its nodes have granted.</summary>
     [Id(1100)] internal Capacity? Allocated { get; init; }
 
     /// <summary>Its devices for people, set only in a view. <see cref="Devices"/> withholds whole nodes.</summary>

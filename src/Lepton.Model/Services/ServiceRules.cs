@@ -110,8 +110,4 @@ internal sealed record ServiceRules
             ? named
             : null,
     };
-
-    /// <summary>A silo without <see cref="Ability.ServiceRules"/> would drop some of these rules.</summary>
-    public bool NeedsAbility => Callers is not null
-        || this is not { Canary: null, Notify: null, AffinityHeader: null, HasAffinityCookie: false, Host: null };
 }

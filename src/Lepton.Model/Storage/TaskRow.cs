@@ -44,7 +44,7 @@ public sealed record AttemptRecord(
     /// <summary>Its job has stopped it because a member of its gang has failed.</summary>
     [Id(441)] internal bool IsStoppedForFailure { get; init; }
 
-    /// <summary>The estimated price for its job's budget, if a region of 0.2.0 reports no rate.</summary>
+    /// <summary>The estimated price for its job's budget, while its region has reported no rate.</summary>
     [Id(23)] internal long UsdMicrosPerHour { get; init; }
 
     /// <summary>The same if its node is a spot node, which only the region where it runs knows beforehand.</summary>

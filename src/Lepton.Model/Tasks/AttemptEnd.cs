@@ -93,7 +93,7 @@ public sealed record MetricValue([property: Id(0)] string Name, [property: Id(1)
 
     /// <summary>
     /// <c>NaN</c>, <c>Infinity</c> or <c>-Infinity</c>; null: the value is finite. <see cref="Value"/> is then the
-    /// largest double, because JSON and older regions take finite numbers only.
+    /// largest double, because JSON takes finite numbers only.
     /// </summary>
     [Id(3)] public string? NonFinite { get; init; }
 
@@ -189,7 +189,7 @@ public sealed record AttemptEnd(
     /// <summary>Whether it has written to its checkpoint folder on a volume; null if that is unknown.</summary>
     [Id(441), JsonInclude] internal bool? SavedToVolume { get; init; }
 
-    /// <summary>The end of a gang member's log. Agents of 0.2.0 leave it null.</summary>
+    /// <summary>The end of a gang member's log.</summary>
     [Id(442), JsonInclude] internal string? LastLines { get; init; }
 
     /// <summary>

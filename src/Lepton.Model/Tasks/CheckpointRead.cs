@@ -6,10 +6,7 @@ namespace Lepton.Model;
 [GenerateSerializer, Alias("CheckpointRead")]
 internal enum CheckpointRead
 {
-    /// <summary>
-    /// It has read files, but that does not show a resume. This verdict replaces any other. An older region ignores it,
-    /// because its number is the lowest.
-    /// </summary>
+    /// <summary>It has read files, but that does not show a resume. This verdict replaces any other.</summary>
     Doubtful = -1,
 
     /// <summary>It was given none, or its agent does not report reads.</summary>

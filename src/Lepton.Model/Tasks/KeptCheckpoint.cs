@@ -34,7 +34,7 @@ public sealed record KeptCheckpoint(
     /// <summary>Null unless a gang member has saved it without a manifest.</summary>
     [Id(810)] internal SaveTime? Save { get; init; }
 
-    /// <summary>Null from an agent of 0.3.0.</summary>
+    /// <summary>Null in a set that 0.3.0 has stored.</summary>
     [Id(820)] internal CheckpointProfile? Profile { get; init; }
 }
 

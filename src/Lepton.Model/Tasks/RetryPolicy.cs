@@ -27,7 +27,7 @@ public sealed record RetryPolicy(
     /// <summary>The members of a gang count the failures of their program together.</summary>
     [Id(441)] internal bool IsShared { get; init; }
 
-    /// <summary>Stalls are not listed in <see cref="On"/>, because agents of 0.2.0 do not know that cause.</summary>
+    /// <summary>Stalls are not listed in <see cref="On"/>.</summary>
     [Id(442)] internal bool RetriesStalls { get; init; }
 
     /// <summary>Whether progress renews the retries. A changed copy of the default holds as written.</summary>

@@ -6,7 +6,7 @@ namespace Lepton.Model;
 [GenerateSerializer, Alias("SendBackReason")]
 internal enum SendBackReason
 {
-    /// <summary>The attempt was not returned, or its region is of 0.2.0 or older and sends only a text.</summary>
+    /// <summary>The attempt was not returned, or no reason was given.</summary>
     Unspecified,
 
     /// <summary>The region cannot start it at present.</summary>

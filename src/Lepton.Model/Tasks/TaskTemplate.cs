@@ -36,7 +36,7 @@ public sealed record TaskTemplate
     /// <summary>The prefix in a store under which the outputs are published, with placeholders; null: none.</summary>
     [Id(220)] public string? OutputsTo { get; init; }
 
-    /// <summary>Null if its working files are not kept. So an older region or agent needs no ability.</summary>
+    /// <summary>Null if its working files are not kept.</summary>
     [Id(1300), JsonInclude] internal WorkingFileShare? WorkingFiles { get; init; }
 
     [Id(8)] public TimeSpan? TimeLimit { get; init; }
@@ -241,9 +241,6 @@ public sealed record TaskTemplate
 
     /// <summary>Set for a task that only copies its inputs.</summary>
     [Id(1200)] internal CopyTarget? CopyTarget { get; init; }
-
-    /// <summary>It reads from the Hugging Face Hub.</summary>
-    internal bool ReadsHub => Inputs.OrEmpty().Any(input => ObjectUri.Parse(input.Uri)?.Kind == StoreKind.Hub);
 
     internal bool ReadsStores => SplitsObjects || !Inputs.IsDefaultOrEmpty;
 

@@ -14,6 +14,6 @@ internal sealed record AttemptRate(
     [property: Id(2)] long? Rent,
     [property: Id(3)] long UsdMicrosPerHour)
 {
-    /// <summary>The offer of its machine; null if that is of no pool, and from a region up to 0.5.0.</summary>
+    /// <summary>The offer of its machine; null if that is of no pool, and in rows up to 0.5.0.</summary>
     [Id(1900)] public MachineOffer? Offer { get; init; }
 }

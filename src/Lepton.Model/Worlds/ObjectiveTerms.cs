@@ -45,6 +45,6 @@ internal sealed record MoveForecast(
     [property: Id(2)] double Speed,
     [property: Id(3)] bool OptimizesCost = false)
 {
-    /// <summary>See <see cref="WorkCount.DataSeconds"/>. Null from a coordinator of 0.4.0.</summary>
+    /// <summary>See <see cref="WorkCount.DataSeconds"/>. Null in a stored plan of 0.4.0.</summary>
     [Id(4)] public double? DataSeconds { get; init; }
 }

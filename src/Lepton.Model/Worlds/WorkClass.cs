@@ -105,10 +105,10 @@ public sealed record WorldReport(
     [property: Id(3)] ImmutableArray<WorkCount> Work,
     [property: Id(4)] LinkTable Links) : Reply
 {
-    /// <summary>What the region's quotas leave for the waiting work of others. Older regions leave it unset.</summary>
+    /// <summary>What the region's quotas leave for the waiting work of others.</summary>
     [Id(5)] internal ImmutableArray<QuotaLeft> Quotas { get; init; }
 
-    /// <summary>False from a region of 0.3.0.</summary>
+    /// <summary>Always true. A coordinator of 0.6.0 plans no swap without it.</summary>
     [Id(6)] internal bool CanSwap { get; init; }
 
     /// <summary>The copies that its jobs lack. Unset if there are none.</summary>

@@ -55,9 +55,7 @@ internal sealed class MoveSelection(WorldPicture picture, double margin, int mos
     /// <summary>Finds a partner for each row that the search has meant for a full pool.</summary>
     private void AddSwaps(int[] best)
     {
-        var able = picture.Reports.Where(report => report.CanSwap).Select(report => report.Region).ToHashSet();
-        var open = Unmoved().Where(row => picture.Rows[row] is { Pieces: 1, Work.What: var what }
-            && able.Contains(what.Owner) && able.Contains(what.Region)).ToList();
+        var open = Unmoved().Where(row => picture.Rows[row].Pieces == 1).ToList();
         foreach (var one in open.Where(row => best[row] != picture.Rows[row].Home).Take(MostSwaps).ToList())
         {
             var (row, to, before) = (picture.Rows[one], best[one], _net);

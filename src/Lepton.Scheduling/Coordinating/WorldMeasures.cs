@@ -27,7 +27,7 @@ internal static class WorldMeasures
         return Of(draft.After, Math.Max(0, was.WaitingMilli - less), reports) with { Terms = draft.Expected };
     }
 
-    /// <summary>By the objective. A plan of 0.2.0 has none, and is judged by waiting, or else by money.</summary>
+    /// <summary>By the objective. A stored plan of 0.2.0 has none: waiting counts, or else money.</summary>
     public static bool HasPaidOff(WorldMeasure was, WorldMeasure expected, WorldMeasure became)
     {
         if (was.Terms?.Total - became.Terms?.Total is { } gain)

@@ -44,7 +44,7 @@ internal static class AbilityWording
     public static Verdict? Against(AbilityNeeds needs, RegionSummary region)
     {
         if (needs.AreMetIn(region)) return null;
-        if (Abilities.Lacking(Abilities.OfSilo(region), needs.OfSilo) is { IsEmpty: false } unknown)
+        if (Abilities.Lacking(region.Abilities, needs.OfSilo) is { IsEmpty: false } unknown)
         {
             return new(
                 PendingReason.Unsatisfiable,

@@ -79,7 +79,7 @@ internal static class OtherRegion
             : $"wait: {refusal.Region} is asked again at {Wording.Time(refusal.Until)} at the latest",
         RegionAdvice.AllowOthers);
 
-    /// <summary>Its summary shows capacity, and its bid declines without a cause, as that of 0.5.0 does.</summary>
+    /// <summary>Its summary shows capacity, and its bid declines without a cause.</summary>
     public static Verdict Declined(RegionId region) => new(
         PendingReason.NoEligibleNode,
         $"{region} has free capacity, but answers that it cannot run the task",

@@ -112,7 +112,7 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
     }
 
     /// <summary>Lists are compared by their items, because each summary from a network has lists of its own.</summary>
-    /// <remarks>No pass reads the counts of tasks. <see cref="PeerBook.Hear"/> judges what would yield.</remarks>
+    /// <remarks>No pass depends on the counts of tasks. A region says in its bids what it would preempt.</remarks>
     private static bool Differ(RegionSummary known, RegionSummary told) =>
         told != known with
         {

@@ -78,20 +78,14 @@ internal sealed class PeerBook
     public bool Hear(RegionSummary summary, DateTimeOffset now)
     {
         if (Find(summary.Region) is not { } peer) return false;
-        var (wasReachable, yields) = (IsReachable(peer, now), peer.Summary?.Yields ?? []);
+        var wasReachable = IsReachable(peer, now);
         var isNews = peer.Hear(summary, now, _settings.RegionBeatEvery);
-
-        // A region that takes claims says in its bids what it would preempt.
-        isNews |= !TakesClaims(peer) && !yields.AsSpan().SequenceEqual(peer.Summary!.Yields.AsSpan());
         if (!isNews && wasReachable) return false;
         Openings++;
         return true;
     }
 
-    public bool UsesClaims => _fleet.Length > 0 && !_settings.HasNoClaims;
-
-    public bool TakesClaims(Peer? peer) =>
-        UsesClaims && peer?.Summary?.Load is { } load && (load.TakesStandIns || _settings.StandsInSince == Epoch.None);
+    public bool UsesClaims => _fleet.Length > 0;
 
     public void Freed() => Openings++;
 

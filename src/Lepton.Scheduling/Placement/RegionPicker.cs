@@ -171,9 +171,6 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
             ? new Choice(null, peer)
             : Choice.Nowhere;
 
-    /// <summary>Another region that would put others off for so many tasks; null: none would.</summary>
-    public Peer? PickYielding(TaskShape shape, int members, Claim claim, ImmutableArray<RegionId> not, DateTimeOffset now) => BestOther(shape, members, not, now, claim);
-
     /// <summary>Another region whose pools would rent for so many tasks; null: none, or the own ones do.</summary>
     public Peer? PickRenting(
         TaskShape shape, int members, bool hasQuota, ImmutableArray<RegionId> not, DateTimeOffset now)
@@ -213,18 +210,18 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
         // The price decides only for work that neither its data nor its spec draws to a region.
         (long Price, double) RentOrder(Peer peer) => (
             (shape is { IsOrdered: false, HasRoles: false, Data.All.IsEmpty: true, Routes.IsDefaultOrEmpty: true }
-                && peers.TakesClaims(peer) ? PeerPools.PriceOf(peer, shape, members) : null) ?? long.MaxValue,
+                ? PeerPools.PriceOf(peer, shape, members) : null) ?? long.MaxValue,
             -ScoreOf(shape, peer));
     }
 
-    private Peer? BestOther(TaskShape shape, int members, ImmutableArray<RegionId> not, DateTimeOffset now, Claim? claim = null)
+    private Peer? BestOther(TaskShape shape, int members, ImmutableArray<RegionId> not, DateTimeOffset now)
     {
         Peer? best = null;
         Price(shape);
         var most = 0.0;
         foreach (var peer in peers.Fleet)
         {
-            if (!(claim is { } wants ? peers.MayMakeRoom(peer, shape, members, wants, not, now) : peers.MayTake(peer, shape, members, not, now))) continue;
+            if (!peers.MayTake(peer, shape, members, not, now)) continue;
             if (ScoreOf(shape, peer) is var score && (best is null || score > most)) (best, most) = (peer, score);
         }
 

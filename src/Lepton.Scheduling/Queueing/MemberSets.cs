@@ -10,7 +10,7 @@ internal sealed record MemberSets(ImmutableArray<CheckpointStep> Steps, Immutabl
 {
     public string? Newest => Steps.FirstOrDefault().Reference;
 
-    /// <summary>False if the member writes manifests, or an agent of 0.3.0 has uploaded its sets.</summary>
+    /// <summary>False if the member writes manifests, or 0.3.0 has stored its sets.</summary>
     public bool HasTimes => Steps.IsEmpty || (!Spans.IsDefault && Steps.All(set => set.Step == 0));
 
     /// <param name="reference">The set that an earlier job has left for the member, if any.</param>

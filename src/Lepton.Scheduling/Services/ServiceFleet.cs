@@ -18,7 +18,7 @@ internal static class ServiceFleet
 
         // A region that joins checks the spec itself, like one that was away at the submit.
         var before = service.Fleet.IsDefault ? members.Union(service.Regions).ToList() : [.. service.Fleet];
-        var able = peers.Where(one => one.Summary is { } told && Abilities.OfSilo(told).Contains(Ability.Service));
+        var able = peers.Where(one => one.Summary is not null);
         var joined = able.Select(peer => peer.Region).Append(self).Except(before).Order().ToList();
         var room = service.Rules is { FleetMax: { } most, Min: > 0 and var min } ? most / min : int.MaxValue;
         var added = joined.Except(kept).Where(region => service.Allows(region) && !template.Avoid.Contains(region.Value)

@@ -29,12 +29,8 @@ internal sealed class ScheduleFinder(Caller caller, MachineAsker asker, FleetPic
     /// <param name="team">Null: all teams.</param>
     public async Task<FoundSchedules> List(TenantId? team, CancellationToken cancel)
     {
-        var older = (await fleet.OfLately(cancel)).ToLookup(
-            region => region.Last is { } last && !Abilities.OfSilo(last).Contains(Ability.Schedule),
-            region => region.Region);
-        var held = (await asker.Holdings()).Where(holding => !older[true].Contains(holding.Holder));
-        var lists = older[false].Select(region => ScheduleIds.ListOf(region, withBuddy: false))
-            .Concat(held.Select(holding => ScheduleIds.ListOf(holding.Home, withBuddy: true)));
+        var lists = (await fleet.OfLately(cancel)).Select(one => ScheduleIds.ListOf(one.Region, withBuddy: false))
+            .Concat((await asker.Holdings()).Select(holding => ScheduleIds.ListOf(holding.Home, withBuddy: true)));
         var parts = await Task.WhenAll(lists.Select(list => Ask(list, team, cancel)));
         return new(
             [.. parts.SelectMany(part => part.Rows)],

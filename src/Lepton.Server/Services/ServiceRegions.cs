@@ -5,45 +5,25 @@ using Lepton.Model;
 
 namespace Lepton.Server.Services;
 
-/// <summary>Finds the regions that know services, and those that are to run one.</summary>
+/// <summary>Finds the regions that are to run a service.</summary>
 internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fleet, StartCheck startCheck)
 {
-    /// <summary>
-    /// Returns the regions that can be spoken to, this one first. An older silo could not read a message.
-    /// </summary>
+    /// <summary>Returns the regions that have been heard, this one first.</summary>
     public async Task<List<RegionId>> Able(CancellationToken cancel) =>
     [
         directory.Self,
         .. from answer in await fleet.OfLately(cancel)
-           where answer.Region != directory.Self
-           where answer.Last is { } summary && Abilities.OfSilo(summary).Contains(Ability.Service)
+           where answer.Region != directory.Self && answer.Last is not null
            select answer.Region,
     ];
 
-    /// <summary>Returns the regions whose silo is known to be of a release without services.</summary>
-    public async Task<List<RegionId>> Older(CancellationToken cancel) =>
-    [
-        .. from answer in await fleet.OfLately(cancel)
-           where answer.Region != directory.Self
-           where answer.Last is { } summary && !Abilities.OfSilo(summary).Contains(Ability.Service)
-           select answer.Region,
-    ];
-
-    /// <summary>Every region stores and applies a definition, so each must know all of it.</summary>
-    /// <exception cref="LeptonException">A silo is too old, or a region of the service lacks its webhook.</exception>
+    /// <exception cref="LeptonException">A region of the service lacks its webhook.</exception>
     public async Task RequireSupport(ServiceDefinition before, ServiceDefinition next, CancellationToken cancel)
     {
         if (next.Find(next.Current) is not { Spec: var spec }) return;
-        var needs = TaskNeeds.OfSilo(spec.Groups[0].Template)
-            .RemoveAll(need => need is not (Ability.ServiceProbe or Ability.JobOutputs));
-        if (next.IsStopped || next.Rules.NeedsAbility) needs = needs.Add(Ability.ServiceRules);
-        if (next.Rules.Callers?.Paths is not null) needs = needs.Add(Ability.ServicePaths);
-        if (next.Rules.FleetMax is not null) needs = needs.Add(Ability.ServiceFleetMax);
         var isSame = before.Rules.Notify == next.Rules.Notify && before.Regions.SequenceEqual(next.Regions);
         foreach (var answer in await fleet.OfLately(cancel))
         {
-            if (answer.Last is { } summary && Abilities.OfSilo(summary) is var known && known.Contains(Ability.Service)
-                && Abilities.Lacking(known, needs) is [var need, ..]) throw OwnerCheck.TooOld(answer.Region, need);
             if (isSame || answer.View is not { } view || !next.Regions.Contains(answer.Region)) continue;
             var listed = view.Webhooks.OrEmpty().Where(hook => hook.Takes(spec.Tenant)).Select(hook => hook.Name);
             if (next.Rules.Notify?.Names.Except(listed).FirstOrDefault() is not { } unknown) continue;
@@ -62,7 +42,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
     public async Task<(ImmutableArray<RegionId> All, ImmutableArray<RegionId> Unchecked)> For(
         JobSpec replica, ImmutableArray<RegionId> before, CancellationToken cancel)
     {
-        var (template, older) = (replica.Groups[0].Template, await Older(cancel));
+        var template = replica.Groups[0].Template;
         foreach (var region in template.Regions)
         {
             if (replica.Residency is { } residency && !residency.Allows(region))
@@ -72,14 +52,11 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
                     $"placement.regions names {region}, and the service may be in {residency}.",
                     "Remove the region, or widen placement.residency.");
             }
-
-            if (older.Contains(region)) throw OwnerCheck.TooOld(region, Ability.Service);
         }
 
         var isNamed = !template.Regions.IsEmpty;
         var asked = isNamed ? [.. template.Regions] : directory.RegionIds()
             .Where(region => replica.Residency?.Allows(region) != false && !template.Avoid.Contains(region.Value))
-            .Where(region => !older.Contains(region) || before.Contains(region))
             .ToList();
         var verdicts = await Task.WhenAll(asked.Select(region => Verdict(replica, region, cancel)));
         var refusal = verdicts.Select(verdict => verdict.Never).FirstOrDefault(never => never is not null);

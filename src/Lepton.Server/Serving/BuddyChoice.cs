@@ -30,7 +30,7 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
         var (own, holding) = (answers.FirstOrDefault(a => a.Region == owner), (await asker.Holdings()).Of(owner));
         var buddies = (own?.View?.Summary.Buddies ?? holding?.Buddies ?? own?.Last?.Buddies ?? []).OrEmpty();
         if (buddies.IsEmpty && spec.WantsBuddy is null) return (false, null);
-        if (WhyNot(spec, owner, buddies, answers) is not var (why, hint)) return (true, null);
+        if (WhyNot(spec, owner, buddies) is not var (why, hint)) return (true, null);
         return spec.WantsBuddy is null
             ? (false, $"the job is kept in {owner} only, because {why}.")
             : throw LeptonException.Of(
@@ -116,8 +116,7 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
         }
     }
 
-    private (string Why, string Hint)? WhyNot(
-        JobSpec spec, RegionId owner, ImmutableArray<RegionId> buddies, IEnumerable<FleetPicture.RegionAnswer> answers)
+    private (string Why, string Hint)? WhyNot(JobSpec spec, RegionId owner, ImmutableArray<RegionId> buddies)
     {
         if (buddies.IsEmpty) return ($"region {owner} has no buddies", $"Add buddies to the region file of {owner}");
         if (!buddies.Intersect(directory.RegionIds()).Any())
@@ -142,7 +141,6 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
             return ($"{file.Uri} lies on the machines of one region", "Upload it as an artifact");
         }
 
-        var old = answers.FirstOrDefault(a => a.Last is { } last && !Abilities.OfSilo(last).Contains(Ability.Buddy));
-        return old is null ? null : ($"the silo of {old.Region} is of an earlier version", $"Upgrade {old.Region}");
+        return null;
     }
 }

@@ -13,7 +13,7 @@ internal static class BuddyGaps
         foreach (var buddy in fleet.Where(one => buddies.Contains(one.Region)))
         {
             if (buddy.Last is null) continue;
-            if (Abilities.Lacking(Abilities.OfSilo(buddy.Last), needs) is not [var need, ..]) continue;
+            if (Abilities.Lacking(buddy.Last.Abilities, needs) is not [var need, ..]) continue;
             throw LeptonException.Of(
                 Client.Wire.ProblemCodes.Conflict,
                 $"The silo of {buddy.Region}, a buddy of {owner}, lacks the ability {need}.",

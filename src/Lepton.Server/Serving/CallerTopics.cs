@@ -68,7 +68,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public DeletionTopic Deletions => new(caller, state.Time, state.Asker, Ids, Finder, JobLists);
 
-    public UpdateTopic Updates => new(caller, state.Time, state.Asker, state.Fleet, Ids, Finder, state.Intake, Checks);
+    public UpdateTopic Updates => new(caller, state.Time, state.Asker, Ids, Finder, state.Intake, Checks);
 
     public EndsTopic Ends => new(caller, state.Directory, state.Time, state.Asker, Ids, Peers, Own, Finder, Settings);
 
@@ -98,7 +98,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public QueueTopic Queues => new(state.Directory, state.Asker);
 
-    public QueueStateTopic QueueStates => new(FleetSettings, RegionSettings, state.Fleet);
+    public QueueStateTopic QueueStates => new(FleetSettings, RegionSettings);
 
     public PoolTopic Pools => new(state.Directory, state.Asker, state.Fleet, Peers);
 

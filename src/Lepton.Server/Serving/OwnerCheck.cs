@@ -10,14 +10,10 @@ internal sealed class OwnerCheck(RegionDirectory directory, FleetPicture fleet, 
     /// <exception cref="LeptonException">The owner is too old for the job, or a job to wait for is unknown.</exception>
     public async Task Require(JobSpec spec, RegionId owner, CancellationToken cancel)
     {
-        foreach (var other in spec.After?.Jobs ?? [])
-        {
-            if ((await finder.Describe(other, cancel)).IsKept is null) throw TooOld(other.Owner, Ability.After);
-        }
-
+        foreach (var other in spec.After?.Jobs ?? []) await finder.Describe(other, cancel);
         if (owner == directory.Self || JobNeeds.OfOwner(spec) is not { IsEmpty: false } needs) return;
         var summary = (await fleet.OfLately(cancel)).FirstOrDefault(answer => answer.Region == owner)?.Last;
-        if (summary is null || Abilities.Lacking(Abilities.OfSilo(summary), needs) is not [var need, ..]) return;
+        if (summary is null || Abilities.Lacking(summary.Abilities, needs) is not [var need, ..]) return;
         throw TooOld(owner, need);
     }
 

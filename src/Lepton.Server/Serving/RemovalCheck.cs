@@ -36,10 +36,9 @@ internal sealed class RemovalCheck(RegionDirectory directory, MachineAsker asker
     {
         if (view?.Losses is not { } losses)
         {
-            var why = view is null ? "does not answer" : "is of an earlier version";
             return region == leaving
-                ? $"It {why}, so its jobs cannot be listed."
-                : $"{region} {why}, so it is not known which of its files are there.";
+                ? "It does not answer, so its jobs cannot be listed."
+                : $"{region} does not answer, so it is not known which of its files are there.";
         }
 
         if (losses.Count == 0) return null;

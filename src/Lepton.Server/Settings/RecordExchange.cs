@@ -32,11 +32,7 @@ internal sealed class RecordExchange(RegionDirectory directory, MachineAsker ask
             where answer.Second?.SettingsState is { } state && state != record.State
             select asker.Try<Ack>(Address.Access(answer.First), share, cancel));
         var silent = answers.Where(one => one.Second is null).Select(one => one.First).ToImmutableHashSet();
-        return new(
-            record,
-            silent,
-            record == own ? silent.Intersect(known.Unconfirmed.OrEmpty()) : silent,
-            [.. answers.Where(one => one.Second is { SettingsState: null }).Select(one => one.First)]);
+        return new(record, silent, record == own ? silent.Intersect(known.Unconfirmed.OrEmpty()) : silent);
     }
 
     private Task<KeysKnown> Known(CancellationToken cancel) =>
@@ -45,9 +41,7 @@ internal sealed class RecordExchange(RegionDirectory directory, MachineAsker ask
 
 /// <summary>The merged record, and the regions that have not taken part.</summary>
 /// <param name="Unconfirmed">The silent regions that are not known to have it.</param>
-/// <param name="Older">The regions of 0.5.0 or before, which keep no record.</param>
 internal sealed record ExchangedRecord(
     SettingsRecord Record,
     ImmutableHashSet<RegionId> Silent,
-    ImmutableHashSet<RegionId> Unconfirmed,
-    ImmutableHashSet<RegionId> Older);
+    ImmutableHashSet<RegionId> Unconfirmed);

@@ -72,16 +72,6 @@ internal sealed record SettingsDraft(ImmutableArray<FleetSection> Sections, stri
         ];
     }
 
-    /// <summary>Returns a file with the sections that a region of 0.5.0 can change while it runs.</summary>
-    public string ForOlder(RegionId region) => FleetFile.Json(SpecNode.OfMap(
-    [
-        new("region", default, SpecNode.OfText(region.Value)),
-        .. from section in FleetFile.Of(Sections).For(region.Value)
-           where section.Name is not (FleetSections.SignIn or FleetSections.Links or FleetSections.Buddies or "stores")
-           let empty = FleetSections.HasEntries(section.Name) ? SpecNode.OfList([]) : SpecNode.OfMap([])
-           select new SpecField(section.Name, default, section.Value ?? empty),
-    ]));
-
     private static string PathOf(FleetSection section) =>
         section.Region is null ? section.Name : $"regions.{section.Region}.{section.Name}";
 }

@@ -47,7 +47,6 @@ internal sealed class CostTopic(
         var terms = FilterText.Terms(filter.Filter, SpentQuery.TermKeys).Select(term => term.Key);
         var source = CostSource.Of(filter, [.. by, .. terms], views);
 
-        // A region of an earlier version knows no source, and answers from its attempts.
         var whole = filter with { By = by, To = to, Source = source == CostSource.Ledger ? source : null };
         if (whole.Source is not null) whole = whole with { From = UsageLine.StartOf(UsageLine.DayOf(filter.From)) };
         var team = caller.ShownTeam();
@@ -186,15 +185,7 @@ internal sealed class CostTopic(
         if (source.At != directory.Self)
         {
             var own = filter with { Owner = source.Filter };
-            try
-            {
-                return await peers.Ask(source.At, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
-            }
-            catch (LeptonException e) when (e.Code == ProblemCodes.BadParameter)
-            {
-                var lacks = filter.Source is null ? "has no such report" : "keeps no such ledger";
-                throw MachineAsker.Unreachable(source.At, $"its version {lacks}");
-            }
+            return await peers.Ask(source.At, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
         }
 
         var query = Spent(filter) with { Apart = source.Apart };

@@ -73,18 +73,8 @@ internal sealed class DataSetTopic(
         return new() { Items = [.. uses.Select(Of)], Total = uses.Length, Truncated = !isWhole };
     }
 
-    private async Task<Page<DataSet>> OfPeer(ListSource source, CancellationToken cancel)
-    {
-        try
-        {
-            return await peers.Ask(
-                source.At, (peer, c) => peer.ListDataSetsAsync(source.Filter, c), cancel, s_patience);
-        }
-        catch (LeptonException unknown) when (unknown.Problem.Status == 404)
-        {
-            throw MachineAsker.Unreachable(source.At, "its version lists no data sets");
-        }
-    }
+    private Task<Page<DataSet>> OfPeer(ListSource source, CancellationToken cancel) =>
+        peers.Ask(source.At, (peer, c) => peer.ListDataSetsAsync(source.Filter, c), cancel, s_patience);
 
     private static DataSet Of(InputUse use) => new()
     {

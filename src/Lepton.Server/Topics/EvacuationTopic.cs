@@ -38,11 +38,6 @@ internal sealed class EvacuationTopic(
         var warnings = await Warnings(id, cancel);
         warnings.AddRange(await dependents.OfRegion(id));
         if (holding is not null && !canMove) warnings.Add($"{id} names no buddies, so its buddy jobs cannot move.");
-        if (view.EvacuationNumber is null)
-        {
-            warnings.Add($"{id} runs an older version: its pools still rent, and nodes that join later take work.");
-        }
-
         var (isOpen, machines) = (closes && dryRun, view.Summary.RentedMachines);
         return Report(id, view, drained, holding) with
         {
@@ -103,8 +98,8 @@ internal sealed class EvacuationTopic(
     /// <summary>Returns whether the region's stored state was different.</summary>
     private async Task<bool> Store(RegionView view, bool isEvacuated, bool dryRun, CancellationToken cancel)
     {
-        if (view.EvacuationNumber is not { } number || view.Summary.IsEvacuated == isEvacuated) return false;
-        var order = new Evacuate(isEvacuated) { Number = number + 1 };
+        if (view.Summary.IsEvacuated == isEvacuated) return false;
+        var order = new Evacuate(isEvacuated) { Number = view.EvacuationNumber.GetValueOrDefault() + 1 };
         if (!dryRun) await asker.Ask<Ack>(Address.Of(view.Summary.Region), order, cancel);
         return true;
     }

@@ -18,9 +18,6 @@ internal sealed class FleetSettingsTopic(
     FleetPicture picture,
     IFleetSettings? followed)
 {
-    private const string IsOlder = "It runs 0.5.0 or before, and gets only what `lepton settings apply` sends it: "
-        + "no signIn, stores, links or buddies.";
-
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
 
     private IFleetSettings Own => !caller.IsOperator
@@ -122,8 +119,7 @@ internal sealed class FleetSettingsTopic(
 
         if (!change.Differs) return change;
         var version = fleet.Record.Next(draft.Sections, time.GetUtcNow(), caller.Name, directory.Self, draft.Note);
-        var older = request.Merge ? [] : change.Regions.Where(one => fleet.Older.Contains(new(one.Region)));
-        var isNew = IsNew(fleet.Record, draft) || change.Regions.Except(older).Any(one => !one.Changes.IsEmpty);
+        var isNew = IsNew(fleet.Record, draft) || change.Regions.Any(one => !one.Changes.IsEmpty);
         if (isNew) await records.Add(version, cancel);
         fleet = await records.Exchange(cancel);
         if (isNew && fleet.Record.Line.All(one => one.Id != version.Id) && fleet.Record.Head is { } winner)
@@ -133,12 +129,10 @@ internal sealed class FleetSettingsTopic(
                 $"Look at the difference again. Yours are kept as {version.Id} in `lepton settings history`.");
         }
 
-        var sent = await Task.WhenAll(older.Select(one => SendToOlder(new(one.Region), draft, false, cancel)));
         var regions =
             from now in await Standings(fleet, cancel)
             let planned = change.Regions.FirstOrDefault(one => one.Region == now.Region) ?? now
-            let result = sent.FirstOrDefault(one => one.Region == now.Region) ?? now
-            select result with { File = null, Changes = planned.Changes, Warnings = planned.Warnings };
+            select now with { File = null, Changes = planned.Changes, Warnings = planned.Warnings };
         picture.Expire();
         return change with
         {
@@ -213,10 +207,7 @@ internal sealed class FleetSettingsTopic(
         if (request.Adopt) request = new() { File = FleetFile.Of(draft.Sections).ToYaml() };
         var regions = await Each(
             fleet,
-            async region => (await Diff(request with { Region = region.Value, Confirm = null }, cancel)).Regions[0],
-            region => request.Merge
-                ? Task.FromResult(Behind(region, IsOlder))
-                : SendToOlder(region, draft, true, cancel));
+            async region => (await Diff(request with { Region = region.Value, Confirm = null }, cancel)).Regions[0]);
         return (fleet, draft, Change(fleet.Record, draft, regions));
     }
 
@@ -239,9 +230,9 @@ internal sealed class FleetSettingsTopic(
         if (regions.FirstOrDefault(region => region.File is null) is { } missing)
         {
             throw LeptonException.Of(
-                fleet.Older.Contains(new(missing.Region)) ? ProblemCodes.Conflict : ProblemCodes.RegionUnreachable,
+                ProblemCodes.RegionUnreachable,
                 $"The settings of {missing.Region} cannot be read, so they cannot be adopted.",
-                "Start or upgrade that region. Or write the fleet's file yourself, and apply it.");
+                "Start that region. Or write the fleet's file yourself, and apply it.");
         }
 
         var files = regions.OrderBy(one => one.Region, StringComparer.Ordinal)
@@ -251,28 +242,10 @@ internal sealed class FleetSettingsTopic(
         return draft with { Note = "adopted from the regions", LeftOut = shared.LeftOut };
     }
 
-    private Task<ImmutableArray<Region>> Standings(ExchangedRecord fleet, CancellationToken cancel) => Each(
-        fleet,
-        region => GetRegion(region.Value, cancel),
-        region => Task.FromResult(fleet.Record.Head is null
-            ? new Region { Region = region.Value, State = Region.Current }
-            : Behind(region, IsOlder)));
+    private Task<ImmutableArray<Region>> Standings(ExchangedRecord fleet, CancellationToken cancel) =>
+        Each(fleet, region => GetRegion(region.Value, cancel));
 
-    private async Task<Region> SendToOlder(RegionId region, SettingsDraft draft, bool isTrial, CancellationToken cancel)
-    {
-        try
-        {
-            var change = await regionTopic.ApplySettingsAsync(draft.ForOlder(region), isTrial, cancel);
-            return Behind(region, IsOlder) with { Changes = change.Changes, Warnings = change.Warnings ?? [] };
-        }
-        catch (LeptonException refused) when (!isTrial || refused.Code == ProblemCodes.NotAllowed)
-        {
-            return Behind(region, IsOlder, refused.Message);
-        }
-    }
-
-    private async Task<ImmutableArray<Region>> Each(
-        ExchangedRecord fleet, Func<RegionId, Task<Region>> ask, Func<RegionId, Task<Region>> askOlder)
+    private async Task<ImmutableArray<Region>> Each(ExchangedRecord fleet, Func<RegionId, Task<Region>> ask)
     {
         return [.. await Task.WhenAll(directory.Regions.Select(endpoint => One(endpoint.Region)).ToList())];
 
@@ -285,8 +258,7 @@ internal sealed class FleetSettingsTopic(
                     return Behind(region, $"It does not answer, and has not confirmed version {number}.");
                 }
 
-                return fleet.Silent.Contains(region) ? Silent("It does not answer.")
-                    : await (fleet.Older.Contains(region) ? askOlder : ask)(region);
+                return fleet.Silent.Contains(region) ? Silent("It does not answer.") : await ask(region);
             }
             catch (LeptonException silent) when (region != directory.Self && silent.Problem.Status is >= 500 or 429)
             {

@@ -30,8 +30,8 @@ internal sealed class JobListTopic(
     {
         if (source.At != directory.Self)
         {
-            return await UserFilter.AskPeer(source.Name, filter.Terms(), filter.Cursor, () => peers.Ask(
-                source.At, (peer, c) => peer.ListJobsAsync(filter with { Owner = source.Filter }, c), cancel));
+            return await peers.Ask(
+                source.At, (peer, c) => peer.ListJobsAsync(filter with { Owner = source.Filter }, c), cancel);
         }
 
         var query = new JobQuery

@@ -86,15 +86,7 @@ internal sealed class JobTopic(
 
         if (await asker.HolderOf(job.Job) is var holder && holder != directory.Self)
         {
-            try
-            {
-                return await peers.Ask(holder, (peer, c) => peer.GetGoodputAsync(job.Job.ToString(), task, c), cancel);
-            }
-            catch (LeptonException e) when (e.Code == ProblemCodes.NotFound)
-            {
-                // The holder has just described the job, so it lacks the route.
-                throw OwnerCheck.TooOld(holder, "goodput");
-            }
+            return await peers.Ask(holder, (peer, c) => peer.GetGoodputAsync(job.Job.ToString(), task, c), cancel);
         }
 
         var view = await ownGrains.Read(g => g.GetGrain<IGoodputGrain>(0).Read(job.Job, task))
@@ -106,7 +98,6 @@ internal sealed class JobTopic(
     {
         var job = await finder.Describe(await ids.Job(id, cancel), cancel);
         caller.RequireQueue(job.Spec.Queue);
-        if (job.IsKept is null) throw OwnerCheck.TooOld(job.Job.Owner, "keep");
         return Shown(await asker.Ask<JobDescription>(Address.Of(job.Job), new KeepJob(keep), cancel));
     }
 

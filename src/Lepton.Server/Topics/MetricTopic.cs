@@ -45,7 +45,7 @@ internal sealed class MetricTopic(
             }
         }
 
-        // Programs of earlier releases expect no curves of the host, so these come only by name.
+        // The curves of the host come only by name.
         bool IsUnasked(string name) => name is "host.cpu" or "host.memory" && !filter.Names.Contains(name);
         names.RemoveWhere(IsUnasked);
         series.RemoveAll(curve => IsUnasked(curve.Name));

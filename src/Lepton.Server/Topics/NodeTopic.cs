@@ -140,22 +140,6 @@ internal sealed class NodeTopic(
                     + "An agent on the machine of its region only has to restart.");
             }
 
-            if (deadline is not null && !known.TakesDeadline)
-            {
-                throw LeptonException.Of(
-                    ProblemCodes.Conflict,
-                    $"Region {node.Region} runs a version that knows no deadline for a drain.",
-                    "Upgrade it, or cordon the node and drain it later.");
-            }
-
-            if (at is not null && !known.SchedulesDrains)
-            {
-                throw LeptonException.Of(
-                    ProblemCodes.Conflict,
-                    $"Region {node.Region} runs a version that cannot schedule a drain.",
-                    "Upgrade it, or drain the node when the time has come.");
-            }
-
             try
             {
                 var order = new HoldNode(node, hold, known.Row.HoldNumber + 1, reason)

@@ -29,7 +29,6 @@ internal sealed class PoolTopic(RegionDirectory directory, MachineAsker asker, F
         await asker.Try<PoolsDescription>(Address.Pools(directory.Self), new DescribePools(), cancel)
             is { Pools.IsDefaultOrEmpty: false };
 
-    /// <remarks>Other regions are asked by their API, because an older one cannot read the machine's message.</remarks>
     private async Task<(ImmutableArray<PoolDetail> Pools, ImmutableArray<MissingRegion> Missing)> PoolsOf(
         RegionId region, CancellationToken cancel)
     {
@@ -46,8 +45,7 @@ internal sealed class PoolTopic(RegionDirectory directory, MachineAsker asker, F
         }
         catch (LeptonException e)
         {
-            var why = e.Code == ProblemCodes.NotFound ? $"Region {region} runs a version without pools." : e.Message;
-            return ([], [fleet.Missing(region, PoolMap.WithRent(why, await LastSummary(region, cancel)))]);
+            return ([], [fleet.Missing(region, PoolMap.WithRent(e.Message, await LastSummary(region, cancel)))]);
         }
     }
 

@@ -7,7 +7,7 @@ using Lepton.Specs;
 namespace Lepton.Server;
 
 /// <summary>Holds, closes and opens queues, by changing their setting <c>state</c> and nothing else.</summary>
-internal sealed class QueueStateTopic(FleetSettingsTopic settings, SettingsTopic regions, FleetPicture fleet)
+internal sealed class QueueStateTopic(FleetSettingsTopic settings, SettingsTopic regions)
 {
     private const string Open = "open";
 
@@ -15,11 +15,9 @@ internal sealed class QueueStateTopic(FleetSettingsTopic settings, SettingsTopic
     {
         var state = action switch { QueueAction.Hold => "held", QueueAction.Close => "closed", _ => Open };
         var known = await settings.Get(null, cancel);
-        var (older, asked) = (UpdateTopic.Older(await fleet.Now(cancel)).ToList(), new Wish(name, state));
-        if (older.Count > 0 && state != Open) throw OwnerCheck.TooOld(older[0], Ability.Update);
-        var able = known.Regions.Select(one => one.Region).Except(older.Select(one => one.Value));
+        var asked = new Wish(name, state);
         var (results, version) = await InRecord(asked, known, cancel)
-            ?? (await Task.WhenAll(able.Select(region => InRegion(asked, region, cancel))), null);
+            ?? (await Task.WhenAll(known.Regions.Select(one => InRegion(asked, one.Region, cancel))), null);
         if (results.All(one => one is null))
         {
             throw LeptonException.Of(

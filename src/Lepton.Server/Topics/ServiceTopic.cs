@@ -161,8 +161,8 @@ internal sealed class ServiceTopic(
 
     private async Task<RegionWord[]> AskAll(ServiceId id, CancellationToken cancel)
     {
-        var (able, older) = (await regions.Able(cancel), await regions.Older(cancel));
-        return await Task.WhenAll(able.Union(directory.RegionIds().Except(older)).Select(async region =>
+        var able = await regions.Able(cancel);
+        return await Task.WhenAll(able.Union(directory.RegionIds()).Select(async region =>
         {
             if (!able.Contains(region)) return new RegionWord(region, null, null, "It does not answer.");
             try

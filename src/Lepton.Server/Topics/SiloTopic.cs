@@ -89,7 +89,7 @@ internal sealed class SiloTopic(RegionDirectory directory, IGrainFactory grainFa
         }
         catch (Exception e) when (e is ArgumentException or TimeoutException or OrleansException)
         {
-            // A region of 0.5.0 has no such grain, and a silo may just have stopped.
+            // The silo may just have stopped.
             return null;
         }
     }

@@ -64,10 +64,10 @@ internal sealed class TaskListTopic(
     {
         if (source.At != directory.Self)
         {
-            return await UserFilter.AskPeer(source.Name, filter.Terms(), filter.Cursor, () => peers.Ask(
+            return await peers.Ask(
                 source.At,
                 (peer, c) => peer.ListTasksAsync(filter with { Job = job?.ToString(), Owner = source.Filter }, c),
-                cancel));
+                cancel);
         }
 
         var query = new TaskQuery
@@ -86,7 +86,6 @@ internal sealed class TaskListTopic(
             Cursor = filter.Cursor,
         };
         var page = await ownGrains.Read(g => g.GetGrain<IQueryGrain>(0).Tasks(query), filter.Cursor);
-        if (!UserFilter.WasApplied(query.Terms, page)) return UserFilter.Without<TaskSummary>(source.Name);
         if (page.Items.IsEmpty && filter.Cursor is null && job is { } only) _ = await finder.Describe(only, cancel);
         var outputs = new FullOutputs(openArtifact);
         var items = new List<TaskSummary>(page.Items.Length);

@@ -81,18 +81,8 @@ internal sealed class TimelineTopic(
         };
     }
 
-    private async Task<FleetTimeline> OfPeer(ListSource source, DateTimeOffset from, CancellationToken cancel)
-    {
-        try
-        {
-            return await peers.Ask(
-                source.At, (peer, c) => peer.GetTimelineAsync(from, source.Filter, c), cancel, s_patience);
-        }
-        catch (LeptonException unknown) when (unknown.Problem.Status == 404)
-        {
-            throw MachineAsker.Unreachable(source.At, "its version has no timeline");
-        }
-    }
+    private Task<FleetTimeline> OfPeer(ListSource source, DateTimeOffset from, CancellationToken cancel) =>
+        peers.Ask(source.At, (peer, c) => peer.GetTimelineAsync(from, source.Filter, c), cancel, s_patience);
 
     private static TimelineJob Of(JobHeading job) =>
         new() { Id = $"{job.Job}", Name = job.Name, Team = job.Team.Value, Queue = job.Queue };

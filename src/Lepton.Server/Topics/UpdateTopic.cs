@@ -11,7 +11,6 @@ internal sealed class UpdateTopic(
     Caller caller,
     TimeProvider time,
     MachineAsker asker,
-    FleetPicture fleet,
     IdResolver ids,
     JobFinder finder,
     JobIntake intake,
@@ -45,18 +44,18 @@ internal sealed class UpdateTopic(
                 ProblemCodes.BadParameter, $"A reason is one line of at most {LongestReason} characters.");
         }
 
-        return await Change(id, async (job, next) =>
+        return await Change(id, (job, next) =>
         {
             // An operator takes over the hold of a user. Otherwise, the first hold stands.
             if (job.Spec.Hold is { } first && (first.IsByOperator || !caller.IsOperator))
             {
                 next.Note($"It was already {first}");
-                return;
+                return Task.CompletedTask;
             }
 
             var why = string.IsNullOrWhiteSpace(reason) ? null : reason;
             next.Spec = job.Spec with { Hold = new(caller.Name, time.GetUtcNow(), why, caller.IsOperator) };
-            if (next.HasBuddy) RequireBuddies(job.Job, await fleet.OfLately(cancel));
+            return Task.CompletedTask;
         }, cancel);
     }
 
@@ -95,7 +94,7 @@ internal sealed class UpdateTopic(
                 : null;
     }
 
-    private static void RequireChangeable(JobDescription job, RegionId holder)
+    private static void RequireChangeable(JobDescription job)
     {
         if (job.Phase != JobPhase.Active)
         {
@@ -113,25 +112,7 @@ internal sealed class UpdateTopic(
                 $"Job {job.Job} is {(isReplica ? "a replica of a service" : "a copy of the inputs of other jobs")}.",
                 isReplica ? "Submit the service again, or stop it." : "Change those jobs.");
         }
-
-        if (!job.TakesUpdates) throw OwnerCheck.TooOld(holder, Ability.Update);
     }
-
-    /// <summary>An older buddy would lose the hold, and start the job after a takeover.</summary>
-    private static void RequireBuddies(JobId job, IReadOnlyList<FleetPicture.RegionAnswer> regions)
-    {
-        var buddies = regions.FirstOrDefault(one => one.Region == job.Owner)?.Last?.Buddies.OrEmpty() ?? [];
-        if (Older(regions).Intersect(buddies.Add(job.Owner)).ToList() is not [var older, ..]) return;
-        throw LeptonException.Of(
-            ProblemCodes.Conflict,
-            $"The silo of {older}, which keeps a copy of job {job}, lacks the ability {Ability.Update}.",
-            $"Upgrade the silo of {older}.");
-    }
-
-    /// <summary>The regions that know no updates, holds or states of queues.</summary>
-    public static IEnumerable<RegionId> Older(IReadOnlyList<FleetPicture.RegionAnswer> regions) =>
-        regions.Where(one => one.Last is { } last && !Abilities.OfSilo(last).Contains(Ability.Update))
-            .Select(one => one.Region);
 
     private async Task<JobChange> Change(
         string id, Func<JobDescription, Submission, Task> edit, CancellationToken cancel)
@@ -141,7 +122,7 @@ internal sealed class UpdateTopic(
         {
             var (job, holder) = (await finder.Describe(known, cancel), await asker.HolderOf(known));
             caller.RequireQueue(job.Spec.Queue);
-            RequireChangeable(job, holder);
+            RequireChangeable(job);
             var next = new Submission(job.Spec, null, known.Owner)
             {
                 IsUpdate = true, Holder = holder, HasBuddy = known.IsBuddy(),
@@ -167,18 +148,13 @@ internal sealed class UpdateTopic(
     {
         var ask = new AskOverlay([new(job.Job, 0)]) { OfJobs = true };
         var live = await asker.Try<Overlays>(Address.Of(job.Job.Owner), ask, cancel);
-        if (live?.Placements.OrEmpty() is not [{ } placed]) return [];
+        if (live?.Placements.OrEmpty() is not [not null]) return [];
         var (notes, fields) = (new List<string>(), changes.Select(change => change.Field).ToList());
         if (fields.Contains("hold") && next.Hold is not null) notes.Add("Tasks that run already continue.");
         if (fields.Contains("timeLimit")) notes.Add("Tasks that run keep their time limit until their next attempt.");
         if (fields.Contains("queue"))
         {
             notes.Add("Tasks that run keep their queue and priority until their next attempt.");
-        }
-        else if (fields.Contains("priority"))
-        {
-            notes.AddRange(Older(await fleet.OfLately(cancel)).Intersect(placed.Regions).Select(region =>
-                $"Tasks that run in {region} keep their priority: its silo lacks the ability {Ability.Update}."));
         }
 
         return notes;

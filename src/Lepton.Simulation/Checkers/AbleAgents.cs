@@ -12,9 +12,6 @@ internal sealed class AbleAgents(IWorldView world) : IChecker
         var task = started.Attempt.Task;
         if (world.Read(task.Owner, JobRow.KeyOf(task.Job))?.Value.Row is not JobRow job) return;
         var template = job.Spec.TemplateOf(task.Index);
-
-        // An attempt that only builds the environment runs no program, so it has no progress to watch.
-        if (started.IsSetupOnly) template = template with { Progress = null };
         foreach (var lacking in TaskNeeds.OfAgent(template).Except(started.Abilities))
         {
             world.Violate(

@@ -102,7 +102,7 @@ internal sealed class FaultInjector(VirtualWorld world)
 
     private void UpgradeAgents()
     {
-        foreach (var host in world.Hosts.Where(host => host.Up && host.Release != AgentRelease.Current))
+        foreach (var host in world.Hosts.Where(host => host.Up && host.IsOlder))
         {
             host.CrashAgent();
             host.StartAgent();

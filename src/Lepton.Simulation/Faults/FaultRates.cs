@@ -21,7 +21,7 @@ public sealed record FaultRates
 
     public double IgnoresSigterm { get; init; }
 
-    /// <summary>The chance that an agent starts as an older release. All are upgraded when the quiet begins.</summary>
+    /// <summary>The chance that an agent starts without an ability. All are upgraded when the quiet begins.</summary>
     internal double OlderAgent { get; init; }
 
     public TimeSpan? PartitionEvery { get; init; }

@@ -41,7 +41,6 @@ internal sealed class ReplayedData(double linkBytes, double nodeBytes, long cach
 
     public NodeSpec Describe(NodeId node, NodeSpec spec) => spec with
     {
-        Abilities = spec.Abilities.AddRange(Ability.Inputs, Ability.Copy),
         CacheBytes = cacheBytes,
         CachedInputs = [.. CacheOf(node).Select(input => input.Key).Order(StringComparer.Ordinal)],
     };

@@ -44,12 +44,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
         return [.. members.Select(ModelOf).Distinct().Select(model => new Allocation(model, count, width))];
     }
 
-    private NodeSpec SpecOf(NodeId node)
-    {
-        var told = _specs[node].Abilities.Remove(Ability.Copy);
-        var spec = _specs[node] with { Abilities = [Ability.GangAddress, Ability.GangRoles, .. told] };
-        return data?.Describe(node, spec) ?? spec;
-    }
+    private NodeSpec SpecOf(NodeId node) => data?.Describe(node, _specs[node]) ?? _specs[node];
 
     private string ModelOf(ReplayedAttempt attempt)
     {

@@ -98,7 +98,7 @@ internal sealed record TwinWorld(
         var spec = SharingWorld.Node(name, gpus);
         return (
             new(fleet[region % fleet.Length], name),
-            spec with { Labels = spec.Labels.Add(Site, Region(region).Value), Abilities = [Ability.Service] });
+            spec with { Labels = spec.Labels.Add(Site, Region(region).Value) });
     }
 }
 

@@ -45,9 +45,6 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Gangs have roles, and some end with one of them.</summary>
     public bool Roles => options.WithRoles ?? options.WithAll;
 
-    /// <summary>One region takes no claims, as in the middle of an upgrade.</summary>
-    public bool OlderRegion => options.WithAll && seed % 5 == 0;
-
     /// <summary>Quotas are those of the fleet, and their shares follow demand.</summary>
     public bool FleetQuotas => options.WithAll && seed % 2 == 1;
 

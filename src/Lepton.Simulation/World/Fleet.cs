@@ -113,16 +113,12 @@ internal sealed class Fleet
     /// <summary>Null if no gang has roles.</summary>
     public RoleWorkload? Roles { get; set; }
 
-    /// <summary>The regions that schedule as those of 0.3.0 do.</summary>
-    public ImmutableArray<RegionId> WithoutClaims { get; set; } = [];
-
     public void UseFleetQuotas()
     {
-        // A region of an earlier version may borrow the whole limit, so nothing is borrowed under a limit beside one.
         QuotaSettings OfFleet(QuotaSettings one) => one with
         {
             Fleet = one.Nominal * Regions.Length,
-            BorrowLimit = one.BorrowLimit * (WithoutClaims.IsEmpty ? Regions.Length : 0),
+            BorrowLimit = one.BorrowLimit * Regions.Length,
             FollowsDemand = true,
         };
         var queues = Queues.Select(queue => queue with { Quotas = [.. queue.Quotas.Select(OfFleet)] });
@@ -322,7 +318,6 @@ internal sealed class Fleet
         return _settings with
         {
             Region = region,
-            HasNoClaims = WithoutClaims.Contains(region),
             Stores = dearer % 3 == 0
                 ? default
                 : [new("s3://copies/", region, [], false) { IsCache = true, MaxBytes = 2 * Pipelines.InputBytes }],

@@ -19,7 +19,7 @@ internal sealed class Host : SimProcess
     /// <summary>An output that differs a little with each machine that makes it. Only a program finds two of them equal.</summary>
     public const string Inexact = "figures";
 
-    private static readonly DisconnectPolicy s_stop = DisconnectPolicy.Default with { Then = DisconnectAction.Stop };
+    private static readonly ImmutableArray<string> s_ofOlder = TaskNeeds.AllOfAgents.Remove(Ability.EntryPoint);
 
     private readonly VirtualWorld _world;
     private readonly RegionSettings _settings;
@@ -55,12 +55,11 @@ internal sealed class Host : SimProcess
 
     public VirtualDevices Devices { get; }
 
-    /// <summary>The release of its present agent. Each start may bring another one.</summary>
-    public AgentRelease Release { get; private set; } = AgentRelease.Current;
+    /// <summary>Its present agent lacks an ability. Each start may bring another agent.</summary>
+    public bool IsOlder { get; private set; }
 
-    private ImmutableArray<string> Abilities => _world.HasTransfers && Release == AgentRelease.Current
-        ? Release.Abilities.Add(Ability.Prefetch)
-        : Release.Abilities;
+    private ImmutableArray<string> Abilities => (IsOlder ? s_ofOlder : TaskNeeds.AllOfAgents)
+        .AddRange(_world.HasTransfers ? [Ability.Prefetch] : ImmutableArray<string>.Empty);
 
     /// <summary>What its agent can do, and what its machine has, such as volumes.</summary>
     public ImmutableArray<string> AllAbilities =>
@@ -69,7 +68,7 @@ internal sealed class Host : SimProcess
     private VirtualDownloads Downloads => field ??= new(_world, this);
 
     private NodeSpec Spec =>
-        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = AllAbilities }
+        _spec with { Devices = Devices.Listed, Abilities = AllAbilities }
         with { IsSpot = IsSpot || _spec.IsSpot, Environments = [.. _environments], CachedInputs = [.. _inputs] };
 
     /// <summary>All machines of a pool have one image, with the current release.</summary>
@@ -105,9 +104,8 @@ internal sealed class Host : SimProcess
         _tickAt = long.MaxValue;
         _world.Trace.Add(TraceKind.Up, $"agent {Name}");
         Devices.AgentStarted();
-        var isOlder = !IsRented && _releases.Chance(_world.Rates.OlderAgent);
-        if (isOlder) _world.Count(FaultKind.OlderAgent);
-        Release = isOlder ? AgentRelease.DrawOlder(ref _releases) : AgentRelease.Current;
+        IsOlder = !IsRented && _releases.Chance(_world.Rates.OlderAgent);
+        if (IsOlder) _world.Count(FaultKind.OlderAgent);
         _agent = new AgentMachine(Node, ++_incarnation, Spec, _agentSettings);
         var now = Now();
         foreach (var shim in _kept)
@@ -119,7 +117,7 @@ internal sealed class Host : SimProcess
                 attempt, shim.NodeEpoch, capacity, shim.StartedAt, template.TimeLimit, template.Grace, end)
             {
                 Devices = shim.Devices,
-                Disconnect = Release.CanPause ? shim.Run.Disconnect : s_stop,
+                Disconnect = shim.Run.Disconnect,
                 Paused = shim.Paused,
                 PausedSince = shim.Running ? shim.PausedSince : null,
             };
@@ -319,7 +317,6 @@ internal sealed class Host : SimProcess
     {
         if (Devices.HasAny) _agent!.Swept(Devices.Sweep(Clock.At(_world.Queue.Now)));
         var beat = _agent!.NextBeat(Now());
-        if (!Release.CanPause) beat = beat with { LeaseLeft = null };
         var timeout = _agentSettings.BeatTimeout.Ticks;
         _world.Ask(this, _world.SiloOf(Node.Region), Address.Of(Node), beat, timeout, reply => With((agent, now) =>
         {

@@ -87,7 +87,7 @@ internal sealed class PoolPlan(ulong seed, ImmutableArray<RegionId> regions)
         var labels = ImmutableSortedDictionary<string, string>.Empty.Add("rack", "r9");
         var node = new NodeSpec(new Capacity(cores * 1000L, cores * (2L << 30)), [.. devices], labels, "sim")
         {
-            Abilities = AgentRelease.Current.Abilities,
+            Abilities = TaskNeeds.AllOfAgents,
         };
         return new MachineType(name, node, ["a", "b"])
         {

@@ -207,7 +207,7 @@ internal sealed class VirtualMapWorker(VirtualWorld world, Host host, VirtualShi
     {
         if (!isWanted()) return;
 
-        // A map begins as version 0.3.0 stores it, and changes its rows while it runs.
+        // A map begins as a store of 0.3.0 has it, and changes its rows while it runs.
         var message =
             new ExchangeItems(shim.Attempt, host.Node.Region, exchange) { AllowsSegments = exchange.Number > 2 };
         world.AskThrough(host, host.Node.Region, Address.Of(shim.Attempt.Task.Job), message, 4 * Second, reply =>

@@ -35,7 +35,7 @@ internal sealed class VirtualShim
         VirtualWorld world, Host host, AttemptId attempt, Epoch nodeEpoch, RunSpec run, ImmutableArray<DeviceGrant> devices, DateTimeOffset startedAt, DateTimeOffset deadline)
     {
         (_world, _host, Attempt, NodeEpoch, Run, Devices, StartedAt, Deadline) = (world, host, attempt, nodeEpoch, run, devices, startedAt, deadline);
-        Policy = host.Release.CanPause ? run.Disconnect : run.Disconnect with { Then = DisconnectAction.Stop };
+        Policy = run.Disconnect;
         var chance = SeedStream.For(world.Seed, $"process {attempt}");
         var seconds = Shortest * Math.Pow((chance.Chance(0.15) ? Longest : Usual) / Shortest, chance.NextDouble());
         // Where silos have outages, some tasks have to outlast one.
@@ -80,14 +80,14 @@ internal sealed class VirtualShim
         else Serve(chance);
         Watch();
         var next = StepOf(run.RestoreFrom) + 1;
-        var large = host.Release == AgentRelease.Current ? VirtualUploads.IntervalOf(world, run) : null;
+        var large = VirtualUploads.IntervalOf(world, run);
         if (large is not null) Uploads = new(world, host, this);
         if ((large ?? run.Template.CheckpointEvery) is { } every)
         {
             _world.Queue.After(every.Ticks, () => Save(every, next));
         }
 
-        var reports = world.ReportsProgress && host.Release == AgentRelease.Current && run.Template.Replica is null;
+        var reports = world.ReportsProgress && run.Template.Replica is null;
         if (reports && !run.IsSetupOnly) new VirtualTraining(world, host, this).Start(seconds);
         if (run is not { Template.Progress: not null, IsSetupOnly: false }) return;
         var (timeout, startWithin) = run.Template.Progress;

@@ -156,7 +156,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
             Avoid = avoid,
             Tolerations = tolerations,
             Outputs = ["out"],
-            Script = _needs.Chance(0.3) ? "work" : null,
+            UsesEntryPoint = _needs.Chance(0.3),
             FirstIndex = _needs.Chance(0.15) ? 1 : 0,
             Disconnect = DrawDisconnect(),
             TimeLimit = _chance.Chance(0.1) ? TimeSpan.FromSeconds(0.5 + (_chance.NextDouble() * 3)) : null,

@@ -97,7 +97,7 @@ internal static class Templates
             : template;
     }
 
-    /// <summary>Null if all fields have their defaults, so that an older region can own the job.</summary>
+    /// <summary>Null if all fields have their defaults.</summary>
     private static SpeedSpec? SpeedOf(PlannedTask task)
     {
         var (work, range) = (task.Work, task.Elastic);

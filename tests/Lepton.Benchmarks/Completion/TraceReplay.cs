@@ -41,16 +41,11 @@ internal sealed record TraceReplay(string Policy)
     /// <summary>Whether running work may leave its region, which a coordinator implies.</summary>
     public bool IsAutomatic { get; init; }
 
-    public bool HasNoClaims { get; init; }
-
     /// <summary>Plans may move work sooner, more often and for a smaller gain than by default.</summary>
     public bool HasLooseLimits { get; init; }
 
     /// <summary>Null if the jobs read no data.</summary>
     public TraceInputs? Inputs { get; init; }
-
-    /// <summary>The regions treat inputs by the rules of 0.4.0.</summary>
-    public bool FetchesAfterPlacement { get; init; }
 
     /// <summary>The share of jobs that is submitted to the first region; null: all regions get the same.</summary>
     public double? Skew { get; init; }
@@ -99,8 +94,6 @@ internal sealed record TraceReplay(string Policy)
         var mode = HasCoordinator || IsAutomatic ? RebalancingMode.Automatic : RebalancingMode.Off;
         return region with
         {
-            HasNoClaims = HasNoClaims,
-            FetchesAfterPlacement = FetchesAfterPlacement,
             Stores = Inputs is null ? default : [new("s3://copies/", region.Region, [], false) { IsCache = true }],
             Queues = [new QueueSettings { Name = QueueSettings.DefaultName, Order = order }],
             Rebalancing = (HasLooseLimits ? s_looseLimits : new()) with { Mode = mode, Within = RebalancingMode.Off },

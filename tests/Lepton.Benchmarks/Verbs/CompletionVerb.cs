@@ -8,7 +8,7 @@ namespace Lepton.Benchmarks.Verbs;
 internal static class CompletionVerb
 {
     private static readonly string[] s_mixedSuites = ["sia-saturn", "sia-philly"];
-    private static readonly string[] s_modes = ["automatic", "no-coordinator", "default", "no-claims"];
+    private static readonly string[] s_modes = ["automatic", "no-coordinator", "default"];
     private static readonly string[] s_suites = [.. s_mixedSuites, "pollux", "shockwave"];
 
     private static readonly Option<string> s_data =
@@ -39,14 +39,13 @@ internal static class CompletionVerb
     private static readonly Option<string?> s_starts = new("--starts") { Description = "file that lists all starts" };
     private static readonly Option<bool> s_inputs = new("--inputs") { Description = "jobs read large data sets" };
     private static readonly Option<int> s_gigabit = Number("--gbit", 5, "the rate of links, with --inputs");
-    private static readonly Option<string[]> s_rules = Names("--rules", ["current", "0.4.0"]);
 
     public static Command Create()
     {
         var command = new Command("completion", "Completion times on the traces of Sia, Pollux and Shockwave")
         {
             s_data, s_workloads, s_suite, s_policy, s_first, s_regions, s_checkpoint, s_seed, s_noTotals, s_exact,
-            s_starts, s_skew, s_gb, s_mode, s_inputs, s_gigabit, s_rules, s_loose,
+            s_starts, s_skew, s_gb, s_mode, s_inputs, s_gigabit, s_loose,
         };
         command.SetAction(Run);
         return command;
@@ -102,7 +101,7 @@ internal static class CompletionVerb
         }
     }
 
-    /// <summary>Prints what data gravity costs a fleet, by the current rules and by those of 0.4.0.</summary>
+    /// <summary>Prints what data gravity costs a fleet.</summary>
     private static void WithInputs(string suite, List<Trace> traces, TraceReplay fleet, ParseResult parse)
     {
         var (gigabit, regions) = (parse.GetValue(s_gigabit), parse.GetValue(s_regions));
@@ -110,12 +109,11 @@ internal static class CompletionVerb
         if (regions != 3) traces = Trace.Spread(traces, regions);
         var alone = fleet with { HasRegionPerModel = false, Inputs = new(gigabit) };
         var one = Measure(suite, traces, alone, null, "one-region");
-        var allRules = Chosen(parse, s_rules, ["current", "0.4.0"]);
-        foreach (var (mode, rules) in modes.SelectMany(_ => allRules, ValueTuple.Create))
+        foreach (var mode in modes)
         {
             var inputs = new TraceInputs(gigabit);
-            var replay = InMode(fleet, mode) with { Inputs = inputs, FetchesAfterPlacement = rules != "current" };
-            var (mean, p99) = Measure(suite, traces, replay, null, rules == "current" ? mode : $"{mode}-{rules}");
+            var replay = InMode(fleet, mode) with { Inputs = inputs };
+            var (mean, p99) = Measure(suite, traces, replay, null, mode);
             Print("region_price", mean / one.Mean, "ratio");
             Print("p99_ratio", p99 / one.P99, "ratio");
             Print("egress_tb", inputs.Data.EgressBytes / 1e12 / traces.Count, "TB");
@@ -124,7 +122,7 @@ internal static class CompletionVerb
 
             void Print(string metric, double value, string unit) => Figure.Print(
                 "completion", metric, value, unit, ("suite", suite), ("policy", fleet.Policy), ("regions", regions),
-                ("mode", mode), ("rules", rules), ("gbit", gigabit), ("workloads", traces.Count));
+                ("mode", mode), ("gbit", gigabit), ("workloads", traces.Count));
         }
     }
 
@@ -132,7 +130,6 @@ internal static class CompletionVerb
     {
         HasCoordinator = mode == "automatic",
         IsAutomatic = mode == "no-coordinator",
-        HasNoClaims = mode == "no-claims",
     };
 
     /// <summary>Prints the figures of a fleet in each mode, against those of its nodes in one region.</summary>

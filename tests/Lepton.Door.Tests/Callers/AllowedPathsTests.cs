@@ -59,12 +59,10 @@ public sealed class AllowedPathsTests
     }
 
     [Fact]
-    public void Only_a_silo_that_knows_paths_may_store_them()
+    public void Rules_differ_by_their_paths()
     {
         var rules = new ServiceRules { Callers = new() { Paths = new(["/a"]) } };
-        var spec = new JobSpec { Kind = "Service", Name = "a", Groups = [], Source = "", Service = rules };
 
-        Assert.Contains(Ability.ServicePaths, JobNeeds.OfOwner(spec));
         Assert.NotEqual(rules, rules with { Callers = new() { Paths = new(["/b"]) } });
     }
 

@@ -30,7 +30,7 @@ public sealed class RangeReaderTests
             Phase = JobPhase.Active,
         };
 
-        var reader = new RangeReader(store, null, TimeProvider.System, _ => Task.FromResult<Reply>(known));
+        var reader = new RangeReader(store, TimeProvider.System, _ => Task.FromResult<Reply>(known));
         var read = Assert.IsType<MapRanges>(await reader.Read(job, new("map", isOrdered, 0)));
 
         Assert.Equal(firsts, read.Ranges.Select(range => range.First));

@@ -59,18 +59,6 @@ public sealed class SegmentTests : IResultFiles
         await RequireAll();
     }
 
-    [Fact]
-    public async Task A_reader_of_the_last_release_gets_inline_results_in_a_file()
-    {
-        await Store(_rows[..2]);
-        Reply known = new MapRanges(new(null, 4, 0), IsOver: false) { Accepted = 2 };
-        var reader = new RangeReader(_store, this, TimeProvider.System, _ => Task.FromResult(known));
-
-        var range = ((MapRanges)await reader.Read(Job, new("map", IsOrdered: false, 0))).Ranges[1];
-
-        Assert.Equal(LinesOf(range.First), await Content(range with { Offset = null, Lines = null }));
-    }
-
     Task<ArtifactRef> IResultFiles.Put(JobSpec job, Stream lines)
     {
         _files.Add(((MemoryStream)lines).ToArray());

@@ -19,6 +19,9 @@ public sealed class StoredMembersTests
 
     internal static IEnumerable<string> Released => ReleasedLists.SelectMany(File.ReadLines);
 
+    /// <summary>Members that no release has set in a store: parts of replies, and switches of the simulator.</summary>
+    private static IEnumerable<string> Retired => File.ReadLines(Path.Combine(s_folder, "retired.txt"));
+
     private static IEnumerable<string> ReleasedLists => Directory.EnumerateFiles(s_folder, "sqlite-*");
 
     [Fact]
@@ -44,7 +47,15 @@ public sealed class StoredMembersTests
     public void Nothing_that_an_earlier_schema_stored_is_removed_or_renumbered()
     {
         Assert.NotEmpty(Released);
-        Assert.Empty(Released.Except(Stored()));
+        Assert.Equal(Retired.Order(), Released.Except(Stored()).Order());
+    }
+
+    [Fact]
+    public void The_ids_of_retired_members_are_not_used_again()
+    {
+        static string IdOf(string line) => string.Join(' ', line.Split(' ').Take(2));
+
+        Assert.Empty(Stored().Select(IdOf).Intersect(Retired.Select(IdOf)));
     }
 
     [Fact]

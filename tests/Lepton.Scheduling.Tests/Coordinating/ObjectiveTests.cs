@@ -64,8 +64,8 @@ public sealed class ObjectiveTests
         wide = wide with { What = wide.What with { Milli = 8000 } };
         ImmutableArray<WorldReport> world =
         [
-            Worlds.Region(Some.East, "H100", 8, 5, 0, narrow, queue) with { CanSwap = true },
-            Worlds.Region(Some.West, "L4", 8, 0, 0, wide) with { CanSwap = true },
+            Worlds.Region(Some.East, "H100", 8, 5, 0, narrow, queue),
+            Worlds.Region(Some.West, "L4", 8, 0, 0, wide),
         ];
 
         var draft = Plan(world);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Rules;
@@ -10,11 +9,10 @@ public sealed class AbilitiesTests
 {
     private static readonly Dictionary<string, TaskTemplate> Needing = new()
     {
-        ["files"] = Some.Template() with { Files = new InputRef("artifact:abc", null, 1) },
-        ["firstIndex"] = Some.Template() with { FirstIndex = 1 },
-        ["gang:address"] = Some.Template() with { GangSize = 2 },
-        ["script"] = Some.Template() with { Script = "true" },
-        ["secrets"] = Some.Template() with { Secrets = ImmutableSortedDictionary<string, string>.Empty.Add("T", "t") },
+        ["entryPoint"] = Some.Template() with { UsesEntryPoint = true },
+        ["image:apptainer"] = Some.Template() with { Image = "/images/train.sif" },
+        ["checkpoint:shared"] = Some.Template() with { CheckpointShared = true },
+        ["setup:uv"] = Some.Template() with { Setup = new(SetupKind.UvLock, null) },
     };
 
     public static TheoryData<string> Named() => [.. Needing.Keys];
@@ -29,33 +27,6 @@ public sealed class AbilitiesTests
         Assert.True(Takes(Needing[ability], Some.Node() with { Abilities = ["handler:unknown", ability] }));
         Assert.False(Takes(Needing[ability], Some.Node() with { Abilities = others }));
         Assert.NotEqual(Shape(Some.Template()), Shape(Needing[ability]));
-    }
-
-    [Theory]
-    [MemberData(nameof(Named))]
-    public void Tells_the_two_releases_that_name_nothing_apart(string ability)
-    {
-        var first = Some.Node() with { AgentVersion = "0.1.0+ec9f4c8", Abilities = default };
-        var second = first with { AgentVersion = "0.1.0+3bc1991e", Address = "10.0.0.5" };
-        var firstSilo = RegionHarness.Summary(Some.West) with { Isolations = [IsolationAbilities.None] };
-        var needs = AbilityNeeds.Of(Needing[ability]);
-
-        Assert.False(Takes(Needing[ability], first));
-        Assert.True(Takes(Some.Template(), first));
-        Assert.True(Takes(Needing[ability], second));
-        Assert.False(needs.AreMetIn(firstSilo));
-        Assert.True(AbilityNeeds.Of(Some.Template()).AreMetIn(firstSilo));
-        Assert.True(needs.AreMetIn(firstSilo with { Yields = [] }));
-    }
-
-    [Fact]
-    public void An_ability_of_a_later_version_is_not_inferred()
-    {
-        var needs = new AbilityNeeds(["pods"], ["pods"]);
-        var agent = Some.Node() with { AgentVersion = "0.1.0+3bc1991e", Address = "10.0.0.5" };
-
-        Assert.False(needs.AreMetBy(Ledger(agent).Nodes[0]));
-        Assert.False(needs.AreMetIn(RegionHarness.Summary(Some.West) with { Yields = [] }));
     }
 
     [Theory]
@@ -84,26 +55,15 @@ public sealed class AbilitiesTests
     }
 
     [Fact]
-    public void A_limit_on_moves_needs_the_silo_and_no_agent()
-    {
-        var limited = Some.Template() with { MaxMoves = 1 };
-        var region = RegionHarness.Summary(Some.West) with { Abilities = ["files"], NodeAbilities = [["files"]] };
-
-        Assert.True(Takes(limited, Some.Node() with { Abilities = ["files"] }));
-        Assert.False(AbilityNeeds.Of(limited).AreMetIn(region));
-        Assert.True(AbilityNeeds.Of(limited).AreMetIn(region with { Abilities = ["maxMoves"] }));
-    }
-
-    [Fact]
     public void One_node_of_another_region_must_have_all_that_is_needed()
     {
-        var nodes = Ledger(With("files"), With("script", "pods"), With("script"), With("files", "secrets")).Nodes;
-        var sets = AbilitySets.Of(nodes);
+        var ledger = Ledger(With("setup:uv"), With("entryPoint", "pods"), With("entryPoint"), With("setup:uv", "a"));
+        var sets = AbilitySets.Of(ledger.Nodes);
         var region = RegionHarness.Summary(Some.West) with { Abilities = TaskNeeds.All, NodeAbilities = sets };
 
-        Assert.Equal(["script pods", "files secrets"], sets.Select(set => string.Join(' ', set)));
-        Assert.True(AbilityNeeds.Of(Needing["script"]).AreMetIn(region));
-        Assert.False(AbilityNeeds.Of(Needing["files"] with { Script = "true" }).AreMetIn(region));
+        Assert.Equal(["entryPoint pods", "setup:uv a"], sets.Select(set => string.Join(' ', set)));
+        Assert.True(AbilityNeeds.Of(Needing["entryPoint"]).AreMetIn(region));
+        Assert.False(AbilityNeeds.Of(Needing["setup:uv"] with { UsesEntryPoint = true }).AreMetIn(region));
     }
 
     [Fact]
@@ -131,7 +91,7 @@ public sealed class AbilitiesTests
     [Fact]
     public void The_filter_allocates_nothing()
     {
-        var (shape, nodes) = (Shape(Needing["script"]), Ledger(With("files", "script"), With("files")).Nodes);
+        var (shape, nodes) = (Shape(Needing["entryPoint"]), Ledger(With("a", "entryPoint"), With("a")).Nodes);
         int Taking() => (Placer.Takes(shape, nodes[0]) ? 1 : 0) + (Placer.Takes(shape, nodes[1]) ? 1 : 0);
         var taking = Taking();
 

@@ -28,7 +28,7 @@ public sealed class FiltersTests
             size.Item1, size.Item2, Zones[size.Item3], size.Item4 == 0, state.Item1 != 0, state.Item2 == 0, state.Item3, state.Item4,
             [.. devices.DistinctBy(d => d.Item1.Uuid).Select(d => (state.Item5 ? Alike(d.Item1) : d.Item1, d.Item2 != 0, d.Item3 switch { 0 => 1000, 1 => 500, _ => 0 }))])
         {
-            RunsScripts = size.Item5 != 0,
+            RunsEntryPoints = size.Item5 != 0,
             IsForOthers = teams == 0,
             IsQuarantined = teams == 7,
             RunsAnotherTeamAlone = teams == 1,
@@ -49,7 +49,7 @@ public sealed class FiltersTests
         (size, rules, ask, more, script, spot) =>
             Template(size, rules, ask, more) with
             {
-                Script = script == 0 ? "true" : null,
+                UsesEntryPoint = script == 0,
                 Spot = spot <= 3 ? (SpotChoice)spot : SpotChoice.Never,
                 TimeLimit = script <= 2 ? TimeSpan.FromHours(3) : null,
                 CheckpointEvery = spot >= 7 ? TimeSpan.FromMinutes(1) : null,
@@ -95,7 +95,7 @@ public sealed class FiltersTests
         if (task.Avoid.Contains(Nodes.Id(0).ToString())) return false;
         if (task.NodeSelector.TryGetValue("zone", out var zone) && zone != machine.Zone) return false;
         if (task.Constraints.Length > 0 && machine.Zone == "b") return false;
-        if (task.Script is not null && !machine.RunsScripts) return false;
+        if (task.UsesEntryPoint && !machine.RunsEntryPoints) return false;
         if (!task.Inputs.IsEmpty && machine.HasSmallCache) return false;
         if (machine.IsForOthers || machine.RunsAnotherTeamAlone) return false;
         if (machine.IsSpot ? task.Spot == SpotChoice.Never : task.Spot == SpotChoice.Only) return false;
@@ -172,7 +172,7 @@ public sealed class FiltersTests
             Labels = ImmutableSortedDictionary<string, string>.Empty.Add("zone", machine.Zone),
             Taints = machine.Tainted ? [new Taint("team", "x", TaintEffect.NoSchedule)] : [],
             Devices = [.. machine.Devices.Select(d => d.Device with { IsWholeOnly = machine.GivesWholeDevices })],
-            Abilities = machine.RunsScripts ? ["files", Ability.Inputs, "script"] : ["files", Ability.Inputs],
+            Abilities = machine.RunsEntryPoints ? [Ability.EntryPoint] : [],
             CacheBytes = (machine.HasSmallCache ? 99 : 101) * Gpus.GiB,
             Teams = machine.IsForOthers ? [new TenantId("other")] : [],
             TeamIsolation = machine.RunsAnotherTeamAlone ? TeamIsolation.Exclusive : TeamIsolation.None,
@@ -200,7 +200,7 @@ public sealed class FiltersTests
     private sealed record Machine(
         int Cores, int Gib, string Zone, bool Tainted, bool Ready, bool HeldBack, bool IsNewDriver, bool HasCgroup, ImmutableArray<(Device Device, bool Healthy, int Held)> Devices)
     {
-        public bool RunsScripts { get; init; }
+        public bool RunsEntryPoints { get; init; }
 
         public bool HasSmallCache { get; init; }
 

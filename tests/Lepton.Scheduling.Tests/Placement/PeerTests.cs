@@ -20,19 +20,17 @@ public sealed class PeerTests
         Assert.Equal(isNews, peer.Hear(Summary(2, taint, megabit), default, TimeSpan.Zero));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Counts_of_tasks_are_no_news_and_possible_victims_only_from_a_region_without_claims(bool takesClaims)
+    [Fact]
+    public void Counts_of_tasks_and_possible_victims_are_no_news()
     {
         var peers = new PeerBook(new() { Region = Some.East, Fleet = [Some.East, Some.West] });
-        var first = Summary(1, "team", 100) is var summary && takesClaims ? summary : summary with { Load = null };
+        var first = Summary(1, "team", 100);
         var counts = first with { Sequence = 2, Pending = 7, Running = 3, GuestsHeld = 1 };
         var victims = counts with { Sequence = 3, Yields = [new("default", 50, "", new(1000, 0), 0)] };
         peers.Hear(first, default);
 
         Assert.False(peers.Hear(counts, default));
-        Assert.Equal(!takesClaims, peers.Hear(victims, default));
+        Assert.False(peers.Hear(victims, default));
     }
 
     private static RegionSummary Summary(long sequence, string taint, double megabit) =>
@@ -41,7 +39,7 @@ public sealed class PeerTests
             TaintSets = [new([]), new([new(taint, "", TaintEffect.NoSchedule)])],
             LinkRates = [new(Some.East, megabit)],
             Labels = ["zone=a"],
-            NodeAbilities = [[Ability.Service]],
+            NodeAbilities = [[Ability.Volumes]],
             Load = new([new("default", "gpu", 1000, null)], [], []),
         };
 }

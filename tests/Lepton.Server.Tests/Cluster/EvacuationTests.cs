@@ -91,7 +91,8 @@ public sealed class EvacuationTests
             (await Step(dryRun: true)).Warnings,
             said => Assert.Matches("stands in for ap-south.*nobody serves them", said),
             said => Assert.Matches("copy of the buddy jobs of eu-west", said),
-            said => Assert.Matches("no majority", said));
+            said => Assert.Matches("no majority", said),
+            said => Assert.Matches("did not say which of their work depends", said));
     }
 
     [Fact]
@@ -123,15 +124,6 @@ public sealed class EvacuationTests
             [NodeHold.None, NodeHold.None, NodeHold.Cordoned, NodeHold.Draining], _nodes.Values.Select(n => n.Hold));
     }
 
-    [Fact]
-    public async Task A_region_of_an_older_version_is_only_drained_with_a_warning()
-    {
-        _stored = null;
-
-        Assert.Matches("older version", Assert.Single((await Step()).Warnings));
-        Assert.Equal((NodeHold.Draining, false), (_nodes["n01"].Hold, IsEvacuated));
-    }
-
     private Ack Store(Evacuate order)
     {
         _stored = order;
@@ -147,7 +139,7 @@ public sealed class EvacuationTests
         _fleet.Answer(Address.Of(id), message =>
         {
             if (message is HoldNode order) Hold(order);
-            return new NodeDescription(_nodes[name], []) { TakesDeadline = true };
+            return new NodeDescription(_nodes[name], []);
         });
     }
 

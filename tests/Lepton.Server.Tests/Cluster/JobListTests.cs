@@ -26,18 +26,14 @@ public sealed class JobListTests
     [Theory]
     [InlineData("ada", null)]
     [InlineData(null, "user:ada")]
-    public async Task Names_a_region_that_cannot_filter_by_user_as_missing(string? user, string? words)
+    public async Task Filters_by_user_with_the_option_or_the_words(string? user, string? words)
     {
         _fleet.Jobs.Add(Job(FakeFleet.East, 5));
-        _fleet.Peers[FakeFleet.West] = new Peer(Job(FakeFleet.West, 4)) { KnowsNoUsers = true };
 
         var jobs = await _fleet.Client().ListJobsAsync(new JobFilter { User = user, Filter = words });
-        var tasks = await _fleet.Client().ListTasksAsync(new TaskFilter { User = user, Filter = words });
 
-        Assert.Equal(("job5", true), (jobs.Items.Single().Name, jobs.Truncated));
+        Assert.Equal("job5", jobs.Items.Single().Name);
         Assert.Equal(("user", "ada"), _fleet.JobQueries.Single().Terms.Select(t => (t.Key, t.Values[0])).Single());
-        Assert.Equal("eu-west", jobs.Missing!.Value.Single().Region);
-        Assert.Equal("it runs a version that records no users", tasks.Missing!.Value.Single().Why);
     }
 
     [Fact]

@@ -9,9 +9,6 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
 {
     public bool Down { get; set; }
 
-    /// <summary>It refuses a filter by user, as version 0.3.0 does.</summary>
-    public bool KnowsNoUsers { get; init; }
-
     public int PageSize { get; init; } = 500;
 
     public IReadOnlyList<TaskSummary> Tasks { get; init; } = [];
@@ -20,18 +17,15 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
 
     public TaskFilter? LastTasks { get; private set; }
 
-    /// <summary>Null: its version has no such route.</summary>
-    public PoolDetail[]? Pools { get; init; }
+    public PoolDetail[] Pools { get; init; } = [];
 
     public Task<Page<PoolDetail>> ListPoolsAsync(string? region = null, CancellationToken cancel = default) =>
         Down ? throw LeptonException.Of(ProblemCodes.ServerUnreachable, "no answer")
-        : Pools is null ? throw LeptonException.Of(ProblemCodes.NotFound, "There is no such route.")
         : Task.FromResult(new Page<PoolDetail> { Items = [.. Pools], Total = Pools.Length, Truncated = false });
 
     public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default)
     {
         LastJobs = filter;
-        RefuseUsers(filter.User, filter.Filter);
         if (Down) throw LeptonException.Of(ProblemCodes.ServerUnreachable, "no answer");
         var found = jobs.Where(j => j.Job.ToString().StartsWith(filter.IdPrefix ?? "", StringComparison.Ordinal) && (filter.Name ?? j.Name) == j.Name).Select(Lepton.Server.WireMap.Of).ToList();
         var skip = int.Parse(filter.Cursor ?? "0", System.Globalization.CultureInfo.InvariantCulture);
@@ -43,15 +37,8 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
     public Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default)
     {
         LastTasks = filter;
-        RefuseUsers(filter.User, filter.Filter);
         if (Down) throw LeptonException.Of(ProblemCodes.ServerUnreachable, "no answer");
         return Task.FromResult(new Page<TaskSummary> { Items = [.. Tasks], Total = 42, Truncated = true });
-    }
-
-    private void RefuseUsers(string? user, string? words)
-    {
-        if (!KnowsNoUsers || (user is null && words?.Contains("user:", StringComparison.Ordinal) != true)) return;
-        throw LeptonException.Of(ProblemCodes.BadParameter, "Query parameter 'user' is not known here.");
     }
 
     public Task<SubmitOutlook> DryRunAsync(string specJson, CancellationToken cancel = default) => throw new NotSupportedException();

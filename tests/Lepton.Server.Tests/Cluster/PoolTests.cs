@@ -31,7 +31,7 @@ public sealed class PoolTests
     private readonly FakeFleet _fleet = new();
 
     [Fact]
-    public async Task Lists_the_pools_of_all_regions_and_names_those_that_are_silent_or_older()
+    public async Task Lists_the_pools_of_all_regions_and_names_those_that_are_silent()
     {
         _fleet.Answer(Address.Pools(East), _ => new PoolsDescription([s_settings], [s_state], Noon));
         _fleet.Peers[West] = new Peer { Down = true };
@@ -39,7 +39,7 @@ public sealed class PoolTests
         Assert.Equal([("us-east", "gpu")], page.Items.Select(pool => (pool.Region, pool.Name)));
         Assert.True(page.Truncated);
         Assert.Equal(
-            ["Region eu-west does not answer: no answer", "Region ap-south runs a version without pools."],
+            ["Region eu-west does not answer: no answer"],
             page.Missing!.Value.Select(region => region.Why));
 
         _fleet.Peers[West] = new Peer { Pools = [page.Items[0] with { Region = "eu-west" }] };

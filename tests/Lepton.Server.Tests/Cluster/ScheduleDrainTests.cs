@@ -9,13 +9,12 @@ public sealed class ScheduleDrainTests
     private readonly FakeFleet _fleet = new();
 
     [Theory]
-    [InlineData(-1, true, "has passed")]
-    [InlineData(0, true, "has passed")]
-    [InlineData(9_000, true, "more than 365 days ahead")]
-    [InlineData(1, false, "cannot schedule a drain")]
-    public async Task A_wrong_time_or_an_older_region_drains_nothing(int hours, bool isAble, string words)
+    [InlineData(-1, "has passed")]
+    [InlineData(0, "has passed")]
+    [InlineData(9_000, "more than 365 days ahead")]
+    public async Task A_wrong_time_drains_nothing(int hours, string words)
     {
-        Answer(isAble);
+        Answer();
 
         var refused = await Assert.ThrowsAsync<LeptonException>(
             () => _fleet.Client().ScheduleDrainAsync($"{Node}", FakeFleet.Noon.AddHours(hours)));
@@ -27,7 +26,7 @@ public sealed class ScheduleDrainTests
     [Fact]
     public async Task The_deadline_counts_from_the_start()
     {
-        Answer(isAble: true);
+        Answer();
         var (at, deadline) = (FakeFleet.Noon.AddHours(1), TimeSpan.FromHours(2));
 
         var held = await _fleet.Client().ScheduleDrainAsync($"{Node}", at, deadline, "new disk");
@@ -37,10 +36,9 @@ public sealed class ScheduleDrainTests
         Assert.Equal(at + deadline, held.Deadline);
     }
 
-    private void Answer(bool isAble)
+    private void Answer()
     {
         var row = new NodeRow { Node = Node, Epoch = new(1), Phase = NodePhase.Ready };
-        _fleet.Answer(
-            Address.Of(Node), _ => new NodeDescription(row, []) { TakesDeadline = true, SchedulesDrains = isAble });
+        _fleet.Answer(Address.Of(Node), _ => new NodeDescription(row, []));
     }
 }

@@ -82,7 +82,7 @@ public sealed class SetupKeyTests
     }
 
     [Fact]
-    public async Task Extras_count_in_any_order_and_need_a_lock_file_and_a_new_agent()
+    public async Task Extras_count_in_any_order_and_need_a_lock_file()
     {
         var files = await Listing(("uv.lock", ""), ("pyproject.toml", ""));
         static TaskTemplate With(params string[] all) => Auto with { Setup = Auto.Setup! with { Extras = [.. all] } };
@@ -90,7 +90,6 @@ public sealed class SetupKeyTests
 
         Assert.Equal(KeyOf("a", "b"), KeyOf("b", "a"));
         Assert.NotEqual(KeyOf("a"), KeyOf("b"));
-        Assert.Contains("setup:extras", TaskNeeds.OfAgent(With("a")));
         await Assert.ThrowsAsync<LeptonException>(() => Of(With("a"), ("requirements.txt", "")));
     }
 

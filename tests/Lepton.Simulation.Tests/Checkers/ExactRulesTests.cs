@@ -130,21 +130,6 @@ public sealed class ExactRulesTests
     }
 
     [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 1)]
-    public void Only_an_attempt_that_runs_its_program_needs_a_watchdog(bool isSetupOnly, int violations)
-    {
-        var world = new ScriptedWorld(view => new AbleAgents(view));
-        var template = s_task with { Progress = new(TimeSpan.FromHours(1), default) };
-        var spec = new JobSpec { Kind = "job", Name = "job", Groups = [new("main", 0, 1, template, [], [], [])] };
-        world.Write(new JobRow { Job = s_job, Spec = spec, BodyHash = "", SubmittedAt = s_start, Phase = default });
-
-        world.Show(new ProcessStarted(s_node, s_attempt, default, new(1), []) { IsSetupOnly = isSetupOnly });
-
-        Assert.Equal(violations, world.Violations.Count);
-    }
-
-    [Theory]
     [InlineData(2000, false, 0)]
     [InlineData(1000, false, 1)]
     [InlineData(1000, true, 0)]

@@ -145,19 +145,6 @@ public sealed class ClaimTests
         Assert.InRange(fleet.Until(20).FirstStart(1), 8, 10);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void A_region_without_claims_preempts_and_is_preempted_by_its_summary(int older)
-    {
-        var fleet = new Regions((1, "L4"), (1, "H100"))
-        {
-            Settings = one => one with { HasNoClaims = one.Region == Region(older) },
-        }.Submit(0, 1, Asks(), 999, priority: 10).Submit(100, 0, Asks(), 9, priority: 90).Until(110);
-
-        Assert.Equal((105, 1), (fleet.FirstStart(1), fleet.Replay.Fleet.Messages));
-    }
-
     [Fact]
     [IntegrationTier]
     public void A_job_in_50_regions_costs_at_most_twice_the_messages_of_one_in_8()

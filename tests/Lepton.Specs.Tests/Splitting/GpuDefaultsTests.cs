@@ -29,10 +29,10 @@ public sealed class GpuDefaultsTests
     }
 
     [Fact]
-    public void A_whole_node_is_inherited_and_needs_a_region_that_knows_it()
+    public void A_whole_node_is_inherited()
     {
         var task = TaskOf(Texts.Job("  - {name: a, run: a, resources: {cpus: 2}}", "resources: {wholeNode: true}"));
-        Assert.Equal(Ability.WholeNode, Assert.Single(TaskNeeds.OfSilo(task)));
+        Assert.True(task.TakesWholeNode);
     }
 
     [Theory]

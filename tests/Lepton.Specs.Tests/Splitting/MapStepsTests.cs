@@ -39,14 +39,13 @@ public sealed class MapStepsTests
     [InlineData("s3://b/p/n=*/a-*.csv", "s3://b/p/", "n=*/a-*.csv")]
     [InlineData("${outputs.a}/x/*.csv", "x", "*.csv")]
     [InlineData("${outputs.a}/*.csv", ".", "*.csv")]
-    public void A_table_has_its_pattern_and_stays_off_older_agents(string source, string place, string? pattern)
+    public void A_table_has_its_pattern(string source, string place, string? pattern)
     {
         var fields = $"dependsOn: a, map: {{csv: '{source}', separator: tab, keepEmptyRows: true}}";
         var task = Read(fields).Spec!.Groups[^1].Template;
 
         Assert.Equal(place, task.Map!.File ?? task.Inputs[0].Uri);
         Assert.Equal(new() { Pattern = pattern, Separator = '\t', KeepsEmptyRows = true }, task.Map.Table);
-        Assert.Contains(Ability.MapTablesV2, TaskNeeds.OfAgent(task));
     }
 
     [Theory]

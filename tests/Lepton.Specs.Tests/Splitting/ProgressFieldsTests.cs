@@ -9,7 +9,7 @@ public sealed class ProgressFieldsTests
     [InlineData("progress: {timeout: 2h}", 120, 120)]
     [InlineData("progress: {timeout: Auto, startWithin: 5m}", null, 5)]
     [InlineData("progress: {}", null, 30)]
-    public void Is_read_with_its_defaults_and_kept_from_older_versions(string field, int? timeout, int startWithin)
+    public void Is_read_with_its_defaults(string field, int? timeout, int startWithin)
     {
         var job = Texts.Accepted(Texts.Task(field));
         var task = job.Groups[0].Template;
@@ -17,7 +17,6 @@ public sealed class ProgressFieldsTests
         Assert.Equal(timeout, (int?)task.Progress!.Timeout?.TotalMinutes);
         Assert.Equal(startWithin, task.Progress.StartWithin.TotalMinutes);
         Assert.Equal(task.Progress, Texts.Accepted(job.Source).Groups[0].Template.Progress);
-        Assert.Contains(Ability.Progress, TaskNeeds.OfAgent(task).Intersect(JobNeeds.OfOwner(job)));
     }
 
     [Theory]

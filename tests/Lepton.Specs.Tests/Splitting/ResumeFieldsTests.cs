@@ -7,7 +7,7 @@ public sealed class ResumeFieldsTests
     private const string Resumes = "checkpoint: {folder: out, resumeArgs: --resume}";
 
     [Fact]
-    public void The_fields_survive_the_canonical_spec_and_are_kept_from_older_agents()
+    public void The_fields_survive_the_canonical_spec()
     {
         var job = Texts.Accepted(Texts.Header + """
             kind: Gang
@@ -25,11 +25,7 @@ public sealed class ResumeFieldsTests
 
         Assert.Equal("--from=a b|${newest:*.pt}", string.Join('|', task.ResumeArgs!.Value));
         Assert.Equal(("USR1", 100, 75), (task.StopSignal, task.MaxRequeues, task.RequeueExitCodes!.Value.Single()));
-        HashSet<string> needs =
-        [
-            Ability.ResumeArgs, Ability.SharedCheckpoints, Ability.StopSignal, Ability.Requeue, Ability.ProgressPattern,
-        ];
-        Assert.Superset(needs, TaskNeeds.OfAgent(task).ToHashSet());
+        Assert.Equal([Ability.SharedCheckpoints], TaskNeeds.OfAgent(task));
     }
 
     [Theory]

@@ -26,7 +26,6 @@ public sealed class RoleTests
         Assert.Equal(("own", "x", "A", 4000L, 0, 0), Facts(head));
         Assert.Equal(("shared", null, "AB", 4000L, 8, 1), Facts(trainer));
         Assert.Equal(Facts(head), Facts(trainer.OfRank(0)));
-        Assert.Contains(Ability.GangRoles, JobNeeds.OfOwner(spec));
 
         static (string, string?, string, long, int, int) Facts(TaskTemplate task) => (
             task.Command[0], task.Image, string.Concat(task.Env.Keys), task.Demand.Capacity.MilliCpu,

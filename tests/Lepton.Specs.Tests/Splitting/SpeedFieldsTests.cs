@@ -14,9 +14,6 @@ public sealed class SpeedFieldsTests
         var task = Texts.Accepted(job.Source).Groups[0].Template;
         Assert.Equal((10_000, 0.5, true), (task.Speed!.Steps, task.Speed.ByModel!["T4"], task.Speed.OptimizesCost));
         Assert.Equal(TimeSpan.FromHours(1), task.ExpectedRun);
-        Assert.Single(JobNeeds.OfOwner(job), Ability.Speed);
-        Assert.Contains(Ability.Speed, TaskNeeds.OfSilo(task));
-        Assert.DoesNotContain(Ability.Speed, TaskNeeds.OfAgent(task));
         Assert.Equal(5, Texts.Accepted(Job("estimate: {}", "estimate: {steps: 5}")).Groups[0].Template.Speed!.Steps);
     }
 

@@ -23,7 +23,7 @@ internal static class NodeSpecs
             Taints = node.Taint is null ? [] : [Taint.Parse(node.Taint, out _)!],
             Teams = node.Team is null ? [] : [new(node.Team)],
             IsSpot = node.Spot,
-            Abilities = [Ability.GangAddress, .. volumes],
+            Abilities = [.. volumes],
             Isolation = (node.Bare ? default : IsolationAbilities.Cgroup | IsolationAbilities.Container)
                 | (node.Gpus is null ? default : ofGpus),
             Address = "127.0.0.1",

@@ -2,11 +2,12 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Lepton.Contracts;
+using Lepton.Grains;
 using Lepton.Grains.Jobs;
 using Lepton.Grains.Services;
 using Lepton.Model;
 using Lepton.Simulation.World;
-using Orleans.Runtime;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Lepton.Worlds.Playing;
 
@@ -25,7 +26,7 @@ internal static class SimulatedGrains
         });
         return Proxy<IGrainFactory>((method, _) => method.GetGenericArguments()[0].Name switch
         {
-            nameof(IRetryGrain) => WithoutSilo(new RetryGrain(store)),
+            nameof(IRetryGrain) => new RetryGrain(WithoutSilo(store)),
             nameof(IServiceListGrain) => new ServiceListGrain(store),
             nameof(ITaskIndexGrain) => Proxy<ITaskIndexGrain>((_, with) => Find(disk, (TaskQuery)with[0]!)),
             nameof(IDataUseGrain) => Proxy<IDataUseGrain>((_, _) => Task.FromResult((Inputs(disk), true))),
@@ -60,17 +61,13 @@ internal static class SimulatedGrains
         return [.. batch.Select(row => row.ExpectedETag + 1)];
     }
 
-    /// <summary>The grain finds no services. The rows of buddy jobs need them, so those do not answer.</summary>
-    private static Grain WithoutSilo(Grain grain)
-    {
-        var services = Proxy<IServiceProvider>((_, arguments) => arguments[0] is Type { IsInterface: true }
-            ? null
-            : throw new TimeoutException("The simulator does not copy the rows of buddy jobs."));
-        typeof(Grain).GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
-            .Single(field => field.FieldType == typeof(IGrainRuntime))
-            .SetValue(grain, Proxy<IGrainRuntime>((_, _) => services));
-        return grain;
-    }
+    /// <summary>The grain reaches no other. The rows of buddy jobs need that, so those do not answer.</summary>
+    private static GrainSetup WithoutSilo(IRegionStore store) => new(
+        store,
+        Proxy<IRegionGateway>((_, _) => throw new TimeoutException("The simulator does not copy buddy jobs.")),
+        new RegionSettings { Region = new("simulated"), Fleet = [] },
+        TimeProvider.System,
+        NullLogger<MachineGrain>.Instance);
 
     private static T Proxy<T>(Func<MethodInfo, object?[], object?> answer)
         where T : class

@@ -56,7 +56,7 @@ internal sealed class PeerRoutes
     {
         if (!_all.TryGetValue(status.Region, out var peer)) _all[status.Region] = peer = new(status.Region);
         peer.Free = (status.Ready * limit) - Math.Max(status.Open, peer.Open);
-        (peer.HasReady, peer.KnowsOverflow) = (status.Ready > 0, status.Admits is not null);
+        peer.HasReady = status.Ready > 0;
         return peer;
     }
 }

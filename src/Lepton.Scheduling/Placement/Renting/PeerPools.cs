@@ -67,7 +67,7 @@ internal sealed class PeerPools(RegionId region, ImmutableArray<RentableType> to
 
     public static IEnumerable<(RentableType Type, NodeEntry Node)> Fitting(Peer peer, TaskShape shape) =>
         peer.Pools is { } pools && shape.Allows(peer.Region)
-        && Abilities.Cover(Abilities.OfSilo(peer.Summary!), shape.Rules.Needs.OfSilo)
+        && Abilities.Cover(peer.Summary!.Abilities, shape.Rules.Needs.OfSilo)
             ? pools._types.Where(one =>
                 one.Type.Most > 0 && NodeFit.CouldEverFit(shape.Plain, one.Node) && HasDomains(one.Node, shape))
             : [];

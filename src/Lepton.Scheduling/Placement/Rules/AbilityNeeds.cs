@@ -30,7 +30,7 @@ internal readonly struct AbilityNeeds(ImmutableArray<string> ofAgent, ImmutableA
     public bool AreMetIn(RegionSummary region)
     {
         if (IsEmpty) return true;
-        if (!Abilities.Cover(Abilities.OfSilo(region), ofSilo)) return false;
+        if (!Abilities.Cover(region.Abilities, ofSilo)) return false;
         if (region.NodeAbilities.IsDefaultOrEmpty) return true;
         foreach (var abilities in region.NodeAbilities)
         {

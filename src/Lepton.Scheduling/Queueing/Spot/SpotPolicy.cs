@@ -102,13 +102,13 @@ internal sealed class SpotPolicy
 
     /// <summary>The spot offer that running work should rent and move to; null: it stays.</summary>
     /// <remarks>The new machine boots while the work still runs, so only loading and transfer cost it time.</remarks>
-    public SpotOffer? MoveFrom(SpotOffer current, Predicate<SpotOffer>? isPossible = null)
+    public SpotOffer? MoveFrom(SpotOffer current)
     {
         if (!Deadline.WantsSpot(_now, _work.Left)) return null;
         return Next(Taken().FindAll(Pays), isUrgent: false);
 
         // saving × stay > hurdle × (price × boot + limit × (loading + transfer) + egress)
-        bool Pays(SpotOffer to) => to.Rank <= current.Rank && isPossible?.Invoke(to) != false
+        bool Pays(SpotOffer to) => to.Rank <= current.Rank
             && (current.UsdPerHour - to.UsdPerHour) * StayOn(to) > Hurdle(to) * (_costs.To(to).Usd
                 + (to.UsdPerHour * to.Boot.TotalHours) + (Limit * (_costs.StartOn(to) - to.Boot).TotalHours))
             && _costs.WayBack(to, _costs.Leaving(current.UsdPerHour)) is not null;

@@ -4,7 +4,6 @@ using Lepton.Model;
 namespace Lepton.Scheduling.StateMachines.Access;
 
 /// <summary>A region's copy of the fleet's settings. It travels in the messages of the keys.</summary>
-/// <remarks>A region of 0.5.0 reads these messages too, and ignores the settings in them.</remarks>
 internal sealed class SettingsReplica
 {
     private readonly Dictionary<RegionId, ulong?> _heard = [];

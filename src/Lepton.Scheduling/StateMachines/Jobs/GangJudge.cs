@@ -93,8 +93,7 @@ internal static class GangJudge
 
     private static int? FirstRank(IReadOnlyList<MemberEnd> ends)
     {
-        var failedAt = ends.Select(EndOf).Min(end => end?.IsFailure() == true ? end.EndedAt : (DateTimeOffset?)null);
-        var (blame, _, first) = ends.Select((end, rank) => (BlameOf(end, failedAt), TimeOf(EndOf(end)), rank)).Min();
+        var (blame, _, first) = ends.Select((end, rank) => (BlameOf(end), TimeOf(EndOf(end)), rank)).Min();
         return blame is Blame.Interrupted or Blame.None ? null : first;
     }
 
@@ -103,7 +102,7 @@ internal static class GangJudge
     private static DateTimeOffset? TimeOf(AttemptEnd? end) =>
         end is { Cause: AttemptEndCause.Stalled, Progress: { } last } ? last.At : end?.EndedAt;
 
-    private static Blame BlameOf(MemberEnd member, DateTimeOffset? failedAt) => EndOf(member) switch
+    private static Blame BlameOf(MemberEnd member) => EndOf(member) switch
     {
         null or { Cause: AttemptEndCause.Completed } => Blame.None,
         _ when !member.IsHeld => Blame.Interrupted,
@@ -111,9 +110,6 @@ internal static class GangJudge
         var end when end.IsMachineFailure() => Blame.Machine,
         { Cause: AttemptEndCause.OutOfMemory or AttemptEndCause.Stalled } => Blame.Limit,
         var end when end.IsProgramFailure() => IsAboutPeer(end.Message) ? Blame.LostPeer : Blame.Exit,
-
-        // An agent of 0.2.0 was still holding back this failure when the stop came. 143 is the exit by SIGTERM.
-        { LastLines: null, ExitCode: not (null or 0 or 143) } end when end.EndedAt < failedAt => Blame.Exit,
         _ => Blame.None,
     };
 

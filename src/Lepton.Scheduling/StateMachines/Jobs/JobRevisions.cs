@@ -5,7 +5,7 @@ using Lepton.Scheduling.Shell;
 namespace Lepton.Scheduling.StateMachines.Jobs;
 
 /// <summary>Stores the updates of a job, and answers each caller once the region follows it.</summary>
-/// <remarks>The region gets the new spec in a <see cref="JobReady"/> without tasks, which older buddies read.</remarks>
+/// <remarks>The region gets the new spec in a <see cref="JobReady"/> without tasks.</remarks>
 internal sealed class JobRevisions
 {
     private readonly List<(int Revision, CallId Call)> _callers = [];

@@ -20,7 +20,7 @@ internal static class JobSpecCheck
             ? null
             : QueueLimits.Of(spec.Queue, settings.Queues).RefuseNew(spec.Queue, settings.Region);
 
-    /// <summary>The owner checks the limits too, because a region of 0.3.0 passes a submit on without them.</summary>
+    /// <summary>The owner checks the limits too, because another region may have passed the submit on.</summary>
     /// <remarks>A service that was accepted keeps its replicas when the limits become stricter.</remarks>
     private static Refused? BeyondLimits(JobSpec spec, RegionSettings settings) =>
         spec.Groups is [{ Template.Replica: not null }]

@@ -190,7 +190,7 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
     }
 
     private static ImmutableArray<string> Lacking(ImmutableArray<string> named) =>
-        Abilities.Lacking(Abilities.OfBuddy(named), JobNeeds.All);
+        Abilities.Lacking(named, JobNeeds.All);
 
     /// <summary>Waits for an older buddy to be upgraded, and then sends it all rows again.</summary>
     private void CompleteCopy(Effects effects)

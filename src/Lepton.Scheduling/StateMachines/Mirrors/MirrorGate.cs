@@ -15,9 +15,6 @@ internal sealed record MirrorGate(Epoch HeldSince, RegionSettings? StandIn, Date
     /// </summary>
     public Epoch RegionEpoch { get; init; }
 
-    /// <summary>A buddy follows, and has all abilities of this silo.</summary>
-    public bool HasCurrentBuddy { get; init; }
-
     /// <summary>Whether a machine that began under this gate has read rows that still count under the other.</summary>
     public bool Outlasts(MirrorGate now) =>
         HeldSince != Epoch.None && HeldSince == now.HeldSince && ReferenceEquals(StandIn, now.StandIn);

@@ -60,7 +60,6 @@ internal sealed class MirrorMachine : IStateMachine
         : _book.ConfirmedAt + (_book.Settings.AloneAfter * 2) ?? default)
     {
         RegionEpoch = _regionEpoch,
-        HasCurrentBuddy = _link.IsOpen && _book.BuddyLacks.IsEmpty,
     };
 
     public ImmutableArray<RowScan> Scans(Row? own) => [new RowScan(RegionRow.KeyOf(_book.Self), false)];
@@ -281,7 +280,6 @@ internal sealed class MirrorMachine : IStateMachine
         Webhooks = _book.Settings.Webhooks,
         StandsInSince = _book.HeldSince,
         StandsInAt = _book.Self,
-        HasNoClaims = _book.Settings.HasNoClaims,
     };
 
     /// <summary>Nobody can tell a lost home to hold or open a queue, so its stand-in follows the host.</summary>

@@ -246,29 +246,14 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
             return;
         }
 
-        if (book.BuddyLacks.Contains(Ability.Progress)) rows = [.. rows.Select(WithoutVerdicts)];
         var terms = book.HasNewTerms ? book.Row.Terms : null;
         book.HasNewTerms = false;
         var ship = new ShipRows(route.Stream, batch.Number, book.Row.Applied, now.At, rows) { Terms = terms };
         effects.Send(route.To, ship, SendMode.UntilAnswered);
     }
 
-    /// <summary>
-    /// A buddy of 0.2.0 skips verdicts. They share their gang with the rows of tasks, and Orleans can fail on a
-    /// reference into what it has skipped.
-    /// </summary>
-    private static KeptRow WithoutVerdicts(KeptRow row) =>
-        row.Value is { Row: JobRow { Verdicts.IsDefaultOrEmpty: false } job } stored
-            ? row with { Value = stored with { Row = job with { Verdicts = [] } } }
-            : row;
-
     private string? UnmetNeed(ImmutableArray<KeptRow> rows) => book.BuddyLacks.IsEmpty ? null : rows
-        .SelectMany(row => row.Value?.Row switch
-        {
-            JobRow job => JobNeeds.OfOwner(job.Spec),
-            MapsRow or SegmentRow or RangeRow { Results.Lines: not null } => [Ability.MapSegments],
-            _ => [],
-        })
+        .SelectMany(row => row.Value?.Row is JobRow job ? JobNeeds.OfOwner(job.Spec) : [])
         .FirstOrDefault(need => book.BuddyLacks.Contains(need));
 
     private void Store(Batch batch, Effects effects)

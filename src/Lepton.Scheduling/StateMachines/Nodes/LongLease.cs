@@ -21,8 +21,7 @@ internal sealed class LongLease
     }
 
     /// <summary>Whether this heartbeat may be answered with the long lease.</summary>
-    public bool IsOfferedTo(AgentBeat beat, Moment now) =>
-        beat is { LeaseLeft: not null, Leaving: false } && now.At < _order?.Outage.HandOutUntil;
+    public bool IsOfferedTo(AgentBeat beat, Moment now) => !beat.Leaving && now.At < _order?.Outage.HandOutUntil;
 
     /// <summary>Whether the attempt may compute until the lease ends.</summary>
     public bool Covers(Grant grant) =>

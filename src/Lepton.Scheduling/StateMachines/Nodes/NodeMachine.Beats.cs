@@ -210,7 +210,7 @@ public sealed partial class NodeMachine
 
             _replicas.Tell(live, held.IsReady, _row!, effects, held.Probe);
             if (now.At >= live.KillAt && live.Grant.StopAsked is { } asked) AskToStop(live, asked, true, effects);
-            PauseOrResume(live, held, beat, reply, now, effects);
+            PauseOrResume(live, held, reply, now, effects);
             TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;
             if (live.Grant.StopAsked is not { } cause) return;
             reply.Stop.Add(new(held.Attempt, cause, grace) { IsAfterFailure = live.StopWhy == AskMemberEnd.Why });

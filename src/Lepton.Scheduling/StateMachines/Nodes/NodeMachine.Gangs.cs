@@ -40,7 +40,6 @@ public sealed partial class NodeMachine
     private MeetingPlace PlaceFor(TaskId first) =>
         new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0)
         {
-            TakesKey = Abilities.Of(_row?.Spec).Contains(Ability.GangKey),
             CheckpointAbilities = [.. Abilities.Of(_row?.Spec).Where(VolumeAbilities.IsForCheckpoints)],
             MemberPorts = PortsOf(first.Job, grant => grant.MemberPort > 0 ? grant.MemberPort : grant.GangPort),
             RolePorts = PortsOf(first.Job, grant => grant.GangPort),
@@ -69,7 +68,7 @@ public sealed partial class NodeMachine
 
     private static void OnPlace(LiveGrant live, NodeId other, Reply reply, Effects effects)
     {
-        // A node of an earlier release does not know the question: its members have no address.
+        // The members of a node that refuses the question have no address.
         live.Places[other] = reply as MeetingPlace ?? new MeetingPlace(null, 0);
         HandOutIfMet(live, effects);
     }
@@ -116,7 +115,7 @@ public sealed partial class NodeMachine
             ? live.Places.GetValueOrDefault(live.GangNodes[rank])?.RolePorts.OrEmpty()
                 .FirstOrDefault(one => one.Index == run.Gang!.First + rank).Port ?? 0
             : 0,
-        GangTakesKey = live.Places.Count > 0 && live.Places.Values.All(place => place.TakesKey),
+        GangTakesKey = live.Places.Count > 0,
         CheckpointVolume = !run.MayShareFolder() ? null : VolumeAbilities.CommonCheckpointVolume(
             live.GangNodes.Skip(run.Template.WorldRanks().First).Take(run.Template.WorldRanks().Count)
                 .Select(member => live.Places.GetValueOrDefault(member)?.CheckpointAbilities.OrEmpty() ?? []),

@@ -6,8 +6,7 @@ namespace Lepton.Scheduling.StateMachines.Nodes;
 /// <content>The lease of the agent: silence makes the node suspect, then lost. An outage makes it longer.</content>
 public sealed partial class NodeMachine
 {
-    private static readonly Refused s_takesNoLongLease =
-        new(RefusalCode.NotReady, "The agent is leaving, or is of a version that takes no long lease.");
+    private static readonly Refused s_takesNoLongLease = new(RefusalCode.NotReady, "The agent is leaving.");
 
     public void Tick(Moment now, Effects effects)
     {
@@ -147,8 +146,7 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>Pauses or resumes an attempt that the agent holds.</summary>
-    private void PauseOrResume(
-        LiveGrant live, AgentAttempt held, AgentBeat beat, ReplyParts reply, Moment now, Effects effects)
+    private void PauseOrResume(LiveGrant live, AgentAttempt held, ReplyParts reply, Moment now, Effects effects)
     {
         var mayResume = held.IsPaused && (!reply.OffersLongLease || _longLease.Covers(live.Grant))
             && _resumptions.Allows(live, _silence.RegionBackAt, now, effects);
@@ -158,11 +156,6 @@ public sealed partial class NodeMachine
             reply.Resume.Add(held.Attempt);
             if (live.Grant.PauseAsked) effects.Save();
             live.Grant = live.Grant with { PauseAsked = false };
-        }
-        else if (live.Grant.PauseAsked && beat.LeaseLeft is null)
-        {
-            // An agent of 0.1.0 cannot pause. The owner waits for no longer grace than a lease.
-            AskToStop(live, AttemptEndCause.LeaseExpired, live.Grant.Grace > settings.NodeLease, effects);
         }
         else if (live.Grant.PauseAsked && !held.IsPaused)
         {

@@ -105,7 +105,7 @@ public sealed class RegionMachine : IStateMachine
         _quarantines = new Quarantines(_state, _repairs);
         (_leases, _buddyLeases) = (new PeerLeases(_state), new BuddyLeases(_state));
         _takeover = new BuddyTakeover(_state, _state.Placed, _buddyLeases);
-        _contact = new PeerContact(_state, _summaries, _restarts, _leases, _shares.Hear);
+        _contact = new PeerContact(_state, _summaries, _restarts, _leases);
         _announcement = new Announcement(_state, _leases);
         (_outageEnd, _silent, _recounting) = (new OutageEnd(_state), new SilentNodes(_state), new Recounting(_state));
         _jobs = new JobIntake(_state, _orders, _pass.Gangs, new JobUpdates(_state, _state.Placed, _orders, _commit));

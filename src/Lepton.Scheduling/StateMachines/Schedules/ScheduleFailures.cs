@@ -33,7 +33,7 @@ internal static class ScheduleFailures
     public static ScheduleRow Waiting(ScheduleRow row, DateTimeOffset due, string? why, Moment now, Effects effects) =>
         now.At - due > row.Rule.MissedAfter ? With(row, ScheduleFailure.Blocked, why, now, effects) : row;
 
-    /// <summary>The calls are not owed, because a buddy of 0.3.0 could not read them in the row.</summary>
+    /// <summary>The calls are not owed: the row names the webhooks that have not been called yet.</summary>
     public static void Notify(ScheduleRow row, Effects effects)
     {
         if (row.Failure is not var (reason, message, since, webhooks)) return;

@@ -22,15 +22,12 @@ internal sealed class ServicePeers(ServiceId service, RegionId self)
 
     public void Begin(Moment now) => _since = now.At;
 
-    /// <summary>Only regions whose silo knows services are spoken to: an older one could not read a message.</summary>
     public void List(PeersKnown known)
     {
         foreach (var gone in _peers.Keys.Except(known.Peers.Select(view => view.Region)).ToList()) _peers.Remove(gone);
         foreach (var view in known.Peers)
         {
-            if (view.Summary is not { } summary) continue;
-            if (Abilities.OfSilo(summary).Contains(Ability.Service)) Of(view.Region).RoundTrip = view.RoundTrip;
-            else _peers.Remove(view.Region);
+            if (view.Summary is not null) Of(view.Region).RoundTrip = view.RoundTrip;
         }
 
         _isListed = known.Peers.All(view => view.Summary is not null);

@@ -39,14 +39,7 @@ internal sealed class HeldEnd(RegionSettings settings)
     {
         if (verdict.RestoredBy == index) end = end with { Restore = verdict.Restore };
         else if (verdict.Restore == RestoreVerdict.Cleared) end = end with { Restore = RestoreVerdict.PeerCleared };
-        if (verdict.First == index)
-        {
-            // An agent of 0.2.0 turns a failure that it has not reported yet into the stop that follows.
-            return end is { Cause: AttemptEndCause.Preempted, ExitCode: { } code }
-                ? end with { Cause = AttemptEndCause.ExitNonZero, Message = $"exit code {code}" }
-                : end;
-        }
-
+        if (verdict.First == index) return end;
         if (end.Cause is not (AttemptEndCause.ExitNonZero or AttemptEndCause.Preempted))
         {
             return end with { IsFollower = true };

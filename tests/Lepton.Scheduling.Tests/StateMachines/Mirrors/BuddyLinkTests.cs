@@ -39,7 +39,7 @@ public sealed class BuddyLinkTests
     {
         var pair = new MirrorPair(isBuddyOlder: true);
 
-        pair.Keep(Job(1, Some.Template() with { UsesEntryPoint = true }));
+        pair.Keep(Job(1, Some.Template() with { SoftDeadline = DateTimeOffset.UnixEpoch }));
         pair.Run(60);
         Assert.Equal((null, 0, 1), (pair.Holding!.Buddy, pair.RowsShipped, pair.Holder.Rows.Count));
 
@@ -69,30 +69,6 @@ public sealed class BuddyLinkTests
         pair.Restart(pair.Holder);
         pair.Run(10);
         Assert.Equal((before, 2), (pair.Holding, pair.RowsShipped));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Verdicts_are_shipped_only_to_a_buddy_that_reads_them(bool isBuddyOlder)
-    {
-        var pair = new MirrorPair(isBuddyOlder);
-
-        pair.Keep(Job(1) with { Verdicts = [new(new GangRun(0, [0, 1], Some.Epoch1, 1), [1, 1])] });
-        pair.Run(1);
-
-        Assert.Single(((JobRow)pair.Holder.Rows.Values.Single()).Verdicts);
-        Assert.Equal(isBuddyOlder, ((JobRow)pair.Buddy.Rows.Values.Single()).Verdicts.IsEmpty);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Maps_may_use_segments_only_beside_a_buddy_that_reads_them(bool isBuddyOlder)
-    {
-        var holder = (MirrorMachine)new MirrorPair(isBuddyOlder).Holder.Shell.Machine;
-
-        Assert.Equal(!isBuddyOlder, holder.Gate.HasCurrentBuddy);
     }
 
     private static JobRow Job(int number, TaskTemplate? template = null) => new()

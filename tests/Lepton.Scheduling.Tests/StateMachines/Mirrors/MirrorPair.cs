@@ -26,7 +26,7 @@ internal sealed class MirrorPair
 
     public Holding? Holding { get; private set; }
 
-    /// <summary>As 0.2.0, the buddy names no abilities and drops a new member of jobs.</summary>
+    /// <summary>The buddy lacks an ability, and drops a new member of jobs.</summary>
     public bool IsBuddyOlder { get; set; }
 
     public int RowsShipped { get; private set; }
@@ -83,8 +83,8 @@ internal sealed class MirrorPair
 
     private static Reply AsOlder(Reply reply) => reply switch
     {
-        MirrorOpened opened => opened with { Abilities = default },
-        MirrorView view => view with { Abilities = default },
+        MirrorOpened opened => opened with { Abilities = JobNeeds.All.Remove(Ability.SoftDeadline) },
+        MirrorView view => view with { Abilities = JobNeeds.All.Remove(Ability.SoftDeadline) },
         _ => reply,
     };
 

@@ -42,22 +42,16 @@ public sealed partial class NodeMachineTests
         Assert.Equal(FirstPort, assigned.GangPort);
     }
 
-    [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public void A_gang_takes_a_key_if_the_agents_of_all_members_do(bool ours, bool theirs)
+    [Fact]
+    public void A_gang_takes_a_key()
     {
         var node = Reachable();
-        var beat = Message(1, ++_sequence);
-        var abilities = ours ? TaskNeeds.AllOfAgents.Add(Ability.GangKey) : TaskNeeds.AllOfAgents;
-        node.Ask(beat with { Spec = beat.Spec with { Abilities = abilities } });
         node.Ask(Member(0, Gang(0, 1)));
         node.Answer<ConfirmGrant>(new GangComplete([Some.N1, Some.N2]));
 
-        node.Answer<AskPlace>(new MeetingPlace("10.0.0.2", 0) { TakesKey = theirs });
+        node.Answer<AskPlace>(new MeetingPlace("10.0.0.2", 0));
 
-        Assert.Equal(ours && theirs, Assert.Single(Beat(node).Assign).GangTakesKey);
+        Assert.True(Assert.Single(Beat(node).Assign).GangTakesKey);
     }
 
     [Theory]
@@ -108,7 +102,7 @@ public sealed partial class NodeMachineTests
     }
 
     [Fact]
-    public void A_node_of_an_earlier_release_keeps_nobody_waiting()
+    public void A_node_that_refuses_to_name_its_place_keeps_nobody_waiting()
     {
         var node = Reachable();
         node.Ask(Member(1, Gang(0, 1)));

@@ -78,21 +78,6 @@ public sealed class NodeOutageTests
     }
 
     [Fact]
-    public void An_older_agent_gets_no_long_lease_and_stops_what_it_cannot_pause()
-    {
-        Run(s_guest);
-        var call = Announce(Some.West);
-        _node.Ask(new PauseGuest(s_guest));
-
-        var beat = new AgentBeat(Some.N1, 1, ++_sequence, Some.Node(), [Held(s_guest)], false);
-        var reply = Assert.IsType<LeaseReply>(_node.Ask(beat));
-
-        Assert.Equal(s_settings.NodeLease, reply.Lease);
-        Assert.Equal(AttemptEndCause.LeaseExpired, Assert.Single(reply.Stop).Cause);
-        Assert.IsType<Refused>(_node.ReplyTo(call));
-    }
-
-    [Fact]
     public void Resumes_its_own_attempt_at_once_and_kills_one_that_it_gave_up()
     {
         Run(s_own);

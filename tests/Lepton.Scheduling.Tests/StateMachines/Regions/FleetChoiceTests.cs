@@ -189,7 +189,7 @@ public sealed class FleetChoiceTests
     }
 
     [Fact]
-    public void A_share_that_a_region_of_0_4_0_has_given_counts_until_the_quota_changes()
+    public void A_share_that_0_4_0_has_stored_counts_until_the_quota_changes()
     {
         static RegionSettings With(long total) => Some.Settings() with
         {
@@ -199,11 +199,15 @@ public sealed class FleetChoiceTests
         IEnumerable<long> Shares() => ((ShareReport)region.Ask(new AskShares { Elsewhere = [] })!).Position!.Shares
             .Select(one => one.Amount).Distinct();
         var names = SeedStream.For(0, string.Join(' ', Some.Settings().Fleet.Order())).NextUInt64();
-        var load = s_idle with { Transfers = [new(new("q", "gpu", 4000, names), Some.West, Some.East, 1000)] };
+        var position = ((ShareReport)region.Ask(new AskShares())!).Position!;
 
-        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West) with { Load = load }));
+        region.Ask(new GiveShares([])
+        {
+            Stamp = position.Stamp, Stored = [new(new("q", "gpu", 4000, names), Some.West, Some.East, 1000)],
+        });
         Assert.Equal([3000], Shares());
-        Assert.Null(((ShareReport)region.Ask(new AskShares())!).Position);
+        region.Restart().Answer<ClaimOwnership>(RegionHarness.Seat);
+        Assert.Equal([3000], Shares());
 
         region.Ask(new TakeSettings(With(6000)));
         region.Ask(new TakeSettings(With(4000)));

@@ -13,7 +13,7 @@ public sealed class GangExitTests
     public GangExitTests()
     {
         _region.Activate().Answer<ClaimOwnership>(RegionHarness.Seat);
-        _region.Ask(Specs.Says(Some.N1, spec: Some.Node() with { Abilities = [Ability.GangAddress] }));
+        _region.Ask(Specs.Says(Some.N1, spec: Some.Node()));
         _region.Ask(Specs.Ready(Specs.Job(Specs.Group("main", 0, 2, Some.Template() with { GangSize = 2 }))));
         _region.AnswerDispatches();
         _run = Sent<Dispatch>()[0].Run;
@@ -51,7 +51,7 @@ public sealed class GangExitTests
         {
             Agrees = static message => message is MemberEvicted ? null : Ack.Done,
         }.Activate();
-        var beat = new AgentBeat(Some.N1, 1, 1, Some.Node() with { Abilities = [Ability.GangAddress] }, [], false);
+        var beat = new AgentBeat(Some.N1, 1, 1, Some.Node(), [], false);
         node.Ask(beat);
         node.Ask(new Offer(Some.Attempt(), _run, Some.Epoch1));
         node.Ask(beat with { Sequence = 2 });

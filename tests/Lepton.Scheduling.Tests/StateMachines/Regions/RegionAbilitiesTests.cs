@@ -7,12 +7,11 @@ public sealed class RegionAbilitiesTests
 {
     private static readonly NodeSpec Newer = Some.Node() with { Abilities = TaskNeeds.AllOfAgents };
     private static readonly NodeSpec Older = Some.Node() with { Abilities = ["files", "handler:resize"] };
-    private static readonly TaskTemplate Script = Some.Template() with { Script = "true" };
+    private static readonly TaskTemplate Needy = Some.Template() with { UsesEntryPoint = true };
     private static readonly JobId Other = new(Some.East, "other");
 
     private static readonly RegionSummary West = RegionHarness.Summary(Some.West) with
     {
-        Abilities = TaskNeeds.All,
         NodeAbilities = [TaskNeeds.AllOfAgents],
     };
 
@@ -20,19 +19,19 @@ public sealed class RegionAbilitiesTests
     public void A_task_waits_with_the_reason_and_starts_when_the_agent_is_upgraded()
     {
         var region = With(Older);
-        var spec = Job(Script with { Regions = [Some.East] });
+        var spec = Job(Needy with { Regions = [Some.East] });
         var dryRun = Assert.Single(((Outlooks)region.Ask(new AskOutlook(spec, []))!).Tasks);
         region.Ask(Specs.Ready(spec));
 
         Assert.Empty(region.Dispatches());
         var said = region.Explain(Some.Task());
         Assert.Equal((PendingReason.Unsatisfiable, PendingReason.Unsatisfiable), (said.Reason, dryRun.Reason));
-        Assert.Contains("1 node: the agent lacks the ability script", said.Evidence, StringComparison.Ordinal);
-        const string Remedy = "upgrade the agent of us-east/n1, or start an agent with the ability script";
+        Assert.Contains("1 node: the agent lacks the ability entryPoint", said.Evidence, StringComparison.Ordinal);
+        const string Remedy = "upgrade the agent of us-east/n1, or start an agent with the ability entryPoint";
         Assert.Contains(Remedy, said.Next);
         Assert.Contains(Remedy, dryRun.Next);
         Assert.Equal(
-            new Refusals("HasAbilities", 1, "the agent lacks the ability script"),
+            new Refusals("HasAbilities", 1, "the agent lacks the ability entryPoint"),
             Assert.Single(said.Regions.Single(verdict => verdict.Region == Some.East).TurnedDown));
 
         region.Ask(Specs.Says(Some.N1, 2, Newer));
@@ -50,14 +49,14 @@ public sealed class RegionAbilitiesTests
     }
 
     [Theory]
-    [InlineData(true, "the silo of eu-west lacks the ability script")]
-    [InlineData(false, "no agent of eu-west can run the task; the nearest lacks the ability script")]
+    [InlineData(true, "the silo of eu-west lacks the ability entryPoint")]
+    [InlineData(false, "no agent of eu-west can run the task; the nearest lacks the ability entryPoint")]
     public void Another_region_gets_a_task_once_its_silo_and_a_node_can_run_it(bool siloIsOlder, string evidence)
     {
         var region = With(Older);
-        var unable = siloIsOlder ? West with { Abilities = ["files"] } : West with { NodeAbilities = [["files"]] };
+        var unable = siloIsOlder ? West with { Abilities = ["update"] } : West with { NodeAbilities = [["files"]] };
         region.Ask(new RegionBeat(unable));
-        region.Ask(Specs.Ready(Job(Script)));
+        region.Ask(Specs.Ready(Job(Needy)));
 
         Assert.Empty(region.Dispatches());
         Assert.Equal(evidence, region.Explain(Some.Task()).Regions.Single(v => v.Region == Some.West).Evidence);
@@ -70,7 +69,7 @@ public sealed class RegionAbilitiesTests
     public void A_gang_starts_only_when_all_members_have_able_nodes()
     {
         var region = With(Older, Newer);
-        region.Ask(Specs.Ready(Job(Some.Template() with { GangSize = 6 }, 6)));
+        region.Ask(Specs.Ready(Job(Needy with { GangSize = 6 }, 6)));
         Assert.Empty(region.Dispatches());
 
         region.Ask(Specs.Says(Some.N1, 2, Newer));
@@ -86,7 +85,7 @@ public sealed class RegionAbilitiesTests
         Run(region, Job(Some.Template(4000)) with { Priority = 1 });
         region.Pass(TimeSpan.FromHours(1));
 
-        region.Ask(Specs.Ready(Job(Script) with { Priority = 99 }, Other, region.Now));
+        region.Ask(Specs.Ready(Job(Needy) with { Priority = 99 }, Other, region.Now));
 
         Assert.Equal(stops, region.AllSent.Count(sent => sent.Body is StopMember));
     }
@@ -95,12 +94,12 @@ public sealed class RegionAbilitiesTests
     public void Refuses_a_move_to_a_region_that_cannot_run_the_task()
     {
         var region = With(Newer);
-        region.Ask(new RegionBeat(West with { Abilities = ["files"] }));
-        Run(region, Job(Script));
+        region.Ask(new RegionBeat(West with { Abilities = ["update"] }));
+        Run(region, Job(Needy));
 
         var refused = Assert.IsType<Refused>(region.Ask(new MoveTask(Some.Task(), Some.West, true, "")));
 
-        Assert.Contains("the silo of eu-west lacks the ability script", refused.Text, StringComparison.Ordinal);
+        Assert.Contains("the silo of eu-west lacks the ability entryPoint", refused.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -108,11 +107,11 @@ public sealed class RegionAbilitiesTests
     {
         var region = With(Newer);
         region.Ask(new RegionBeat(West));
-        Run(region, Job(Script));
+        Run(region, Job(Needy));
         region.Post(new MoveTask(Some.Task(), Some.West, true, ""));
         region.Answer<KeepRoom>(new RoomKept(region.Now + TimeSpan.FromMinutes(1)));
 
-        region.Ask(new RegionBeat(West with { Sequence = 2, Abilities = ["files"] }));
+        region.Ask(new RegionBeat(West with { Sequence = 2, Abilities = ["update"] }));
         region.Ask(RegionHarness.Waits(0, 1, AttemptEndCause.Migrated));
 
         Assert.Equal([Some.East, Some.East], region.Dispatches().Select(order => order.Region));

@@ -38,6 +38,14 @@ internal static class RegionHarness
         }
     }
 
+    /// <summary>The other region bids free capacity for all that the newest list claims.</summary>
+    public static void BidFree(this MachineHarness region)
+    {
+        if (region.AllSent.Select(sent => sent.Body).OfType<ClaimList>().LastOrDefault() is not { } list) return;
+        var bids = list.Claims.Select(claim => new Bid(claim.Number, BidKind.Ready) { Members = claim.LeastMembers });
+        region.Ask(new BidList(Some.West, list.Number, list.Number, [.. bids]));
+    }
+
     public static RegionView View(this MachineHarness region) => (RegionView)region.Ask(AskRegion.Now)!;
 
     public static Explanation Explain(this MachineHarness region, TaskId task) => ((Explained)region.Ask(new ExplainTask(task))!).Explanation;

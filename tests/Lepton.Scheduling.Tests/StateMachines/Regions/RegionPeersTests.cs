@@ -125,7 +125,7 @@ public sealed class RegionPeersTests
     }
 
     [Fact]
-    public void Leaves_a_region_alone_that_refused_until_it_says_something_new()
+    public void Leaves_a_region_alone_that_refused_until_it_bids()
     {
         var region = Heard(RegionHarness.Summary(Some.West));
         region.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 1, Some.Template(8000)))));
@@ -134,7 +134,7 @@ public sealed class RegionPeersTests
         region.Ask(RegionHarness.Waits(0, 1, refusedBy: Some.West));
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 2)));
         Assert.Single(region.Dispatches());
-        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 3, freeMilli: 63_000)));
+        region.BidFree();
 
         Assert.Equal(2, region.Dispatches().Count);
     }
@@ -150,7 +150,8 @@ public sealed class RegionPeersTests
 
         var explained = region.Explain(Some.Task());
 
-        Assert.Equal((PendingReason.NoEligibleNode, $"eu-west has sent it back: {Why}"), (explained.Reason, explained.Evidence));
+        Assert.Equal(PendingReason.NoEligibleNode, explained.Reason);
+        Assert.Equal($"eu-west has sent it back: {Why}; it also waits in eu-west", explained.Evidence);
         var overlay = Assert.Single(Assert.IsType<Overlays>(region.Ask(new AskOverlay([Some.Task()]))).Items);
         Assert.Contains(Why, overlay.Evidence, StringComparison.Ordinal);
     }
@@ -166,10 +167,11 @@ public sealed class RegionPeersTests
             region.AnswerDispatches(attempt);
             region.Ask(RegionHarness.Waits(0, attempt, refusedBy: Some.West));
             var (from, sent) = (region.Now, region.Dispatches().Count);
-            for (; region.Dispatches().Count == sent; sequence++)
+            for (; region.Dispatches().Count == sent && sequence < 100; sequence++)
             {
                 region.Pass(TimeSpan.FromSeconds(1));
                 region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, sequence, freeMilli: 64_000 - sequence)));
+                region.BidFree();
             }
 
             return region.Now - from;

@@ -128,7 +128,7 @@ public sealed class RegionProgressTests
     private void Run(int tasks, TaskTemplate template)
     {
         Activate();
-        _region.Ask(Specs.Says(Some.N1, spec: Some.Node() with { Abilities = [Ability.GangAddress] }));
+        _region.Ask(Specs.Says(Some.N1, spec: Some.Node()));
         _region.Ask(Specs.Ready(Specs.Job(Specs.Group("main", 0, tasks, template))));
         _region.AnswerDispatches();
     }

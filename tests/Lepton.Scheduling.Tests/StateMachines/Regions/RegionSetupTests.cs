@@ -56,7 +56,7 @@ public sealed class RegionSetupTests
         for (var beat = 1; beat <= 10; beat++)
         {
             var free = RegionHarness.Summary(Some.West, beat, 4000, 4000, 4000);
-            region.Ask(new RegionBeat(free with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+            region.Ask(new RegionBeat(free with { NodeAbilities = [TaskNeeds.All] }));
             region.AnswerDispatches();
             region.Pass(TimeSpan.FromSeconds(2));
         }
@@ -134,7 +134,7 @@ public sealed class RegionSetupTests
     {
         var region = RegionHarness.Confirmed();
         var west = RegionHarness.Summary(Some.West);
-        region.Ask(new RegionBeat(west with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+        region.Ask(new RegionBeat(west with { NodeAbilities = [TaskNeeds.All] }));
         Submit(region, 1);
         foreach (var (attempt, cause) in new[] { (1, AttemptEndCause.SetUp), (2, AttemptEndCause.SetupFailed) })
         {
@@ -154,7 +154,7 @@ public sealed class RegionSetupTests
     {
         var region = RegionHarness.Confirmed();
         var west = RegionHarness.Summary(Some.West);
-        region.Ask(new RegionBeat(west with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+        region.Ask(new RegionBeat(west with { NodeAbilities = [TaskNeeds.All] }));
         region.Pass(Some.Settings().DelegationLease);
         Says(region, Some.N1, 64);
         Submit(region, 1);

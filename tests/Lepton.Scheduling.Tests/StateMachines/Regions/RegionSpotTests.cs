@@ -61,21 +61,18 @@ public sealed class RegionSpotTests
     }
 
     [Theory]
-    [InlineData("Never", true, true, true, false)]
-    [InlineData("Never", true, false, false, true)]
-    [InlineData("Only", false, false, true, false)]
-    [InlineData("Only", true, false, true, true)]
-    [InlineData("Allow", true, true, true, true)]
-    [InlineData("Allow", false, false, false, false)]
-    public void Another_region_gets_what_its_markets_and_its_version_can_take(
-        string spot, bool hasSpot, bool hasOnlySpot, bool knowsSpot, bool isSent)
+    [InlineData("Never", true, true, false)]
+    [InlineData("Never", true, false, true)]
+    [InlineData("Only", false, false, false)]
+    [InlineData("Only", true, false, true)]
+    [InlineData("Allow", true, true, true)]
+    public void Another_region_gets_what_its_markets_can_take(string spot, bool hasSpot, bool hasOnlySpot, bool isSent)
     {
         _region = RegionHarness.Confirmed();
         var summary = RegionHarness.Summary(Some.West) with
         {
             HasSpot = hasSpot,
             HasOnlySpot = hasOnlySpot,
-            Abilities = knowsSpot ? JobNeeds.All : [Ability.Script],
         };
         _region.Ask(new RegionBeat(summary));
 

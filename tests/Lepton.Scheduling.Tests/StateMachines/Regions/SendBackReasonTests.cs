@@ -1,5 +1,4 @@
 using Lepton.Model;
-using Lepton.Scheduling.StateMachines.Regions.Planning;
 using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.Tests.StateMachines.Regions;
@@ -24,20 +23,18 @@ public sealed class SendBackReasonTests
     }
 
     [Theory]
-    [InlineData("NeverFits", "Any text.", true)]
-    [InlineData("Unavailable", "None of the nodes is free.", false)]
-    [InlineData("Unspecified", "None of the 2 nodes of eu-west that it may use holds 8 cpus.", true)]
-    [InlineData("Unspecified", "It found no capacity in eu-west for 1m.", false)]
-    public void The_code_reaches_the_owner_and_the_text_counts_only_without_it(string code, string text, bool never)
+    [InlineData("NeverFits")]
+    [InlineData("Unavailable")]
+    public void The_code_reaches_the_owner(string code)
     {
         var task = new MachineHarness(() => new TaskMachine(Some.Task(), Some.East, Some.Settings())).Activate();
         var guest = new MachineHarness(() => new GuestMachine(Some.Task(), Some.West, Some.Settings())).Activate();
         task.Ask(Some.DispatchTo(Some.West));
         guest.Ask(task.Answer<GuestOffer>(Ack.Done));
 
-        guest.Ask(new SendBack(Some.Attempt(), text) { Reason = Enum.Parse<SendBackReason>(code) });
+        guest.Ask(new SendBack(Some.Attempt(), "Any text.") { Reason = Enum.Parse<SendBackReason>(code) });
         task.Ask(guest.Waiting<AttemptEnded>());
 
-        Assert.Equal(never, GuestReturns.ReasonOf(task.Waiting<TaskWaits>()) == SendBackReason.NeverFits);
+        Assert.Equal(code, $"{task.Waiting<TaskWaits>().SentBackFor}");
     }
 }

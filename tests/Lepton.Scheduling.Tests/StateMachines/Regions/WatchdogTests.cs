@@ -146,7 +146,7 @@ public sealed class WatchdogTests
     private void Start(ProgressPolicy? policy)
     {
         var template = Some.Template(4000) with { GangSize = 2, Progress = policy };
-        var spec = Some.Node() with { Abilities = [Ability.GangAddress, Ability.Progress] };
+        var spec = Some.Node();
         _region.Activate().Answer<ClaimOwnership>(RegionHarness.Seat);
         foreach (var node in new[] { Some.N1, Some.N2 }) _region.Ask(Specs.Says(node, spec: spec));
         _region.Ask(Specs.Ready(Specs.Job(Specs.Group("main", 0, 2, template))));

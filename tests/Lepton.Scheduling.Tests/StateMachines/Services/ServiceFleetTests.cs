@@ -63,7 +63,6 @@ public sealed class ServiceFleetTests
     {
         var summary = new RegionSummary(default, default, 0, default, 0, 0, default, default, default, 0, 0, 0)
         {
-            Abilities = [Ability.Service],
         };
         var peers = fleet.Split(' ').Except([self]).Select(name => new PeerView(new(name), summary, null));
         return ServiceFleet.Follow(service, new(self), [.. peers], MachineHarness.Start);

@@ -72,16 +72,6 @@ public sealed class IncidentTests
     }
 
     [Fact]
-    public void A_failure_that_an_older_agent_reports_as_a_stop_is_still_first()
-    {
-        _gang.Report(0, _gang.Crash(after: 1));
-        _gang.Report(1, _gang.End(AttemptEndCause.Preempted) with { ExitCode = 7, LastLines = null });
-        _gang.Report(2, _gang.Crash(after: 1));
-
-        Assert.Equal("task 1: exit code 7", _gang.Row.Message);
-    }
-
-    [Fact]
     public void Restarts_neither_lose_nor_repeat_an_incident()
     {
         _gang.Save(10);

@@ -124,7 +124,7 @@ public sealed class EgressTests
 
     private void Beat(params AgentAttempt[] held)
     {
-        var spec = Some.Node() with { Abilities = [.. Abilities.Of(Some.Node()), Ability.Inputs] };
+        var spec = Some.Node();
         _node.Ask(new AgentBeat(Some.N1, 1, ++_beats, spec, [.. held], false));
     }
 

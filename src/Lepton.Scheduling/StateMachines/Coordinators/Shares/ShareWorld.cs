@@ -171,7 +171,7 @@ internal sealed class ShareWorld
         [
             .. from told in _given
                let key = told.Key
-               where (key.From == report.Region || key.To == report.Region) && key.Item1.Role != ShareRole.Undivided
+               where (key.From == report.Region || key.To == report.Region)
                    && told.Value > known.GetValueOrDefault(key)
                select new ShareTransfer(key.Item1, key.From, key.To, told.Value),
         ];

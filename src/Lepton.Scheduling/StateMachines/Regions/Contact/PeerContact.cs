@@ -6,9 +6,7 @@ using Lepton.Scheduling.StateMachines.Regions.State;
 namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 
 /// <summary>Beats between regions, and what silence means.</summary>
-internal sealed class PeerContact(
-    IContactView state, SummaryWriter summaries, Restarts restarts, PeerLeases leases,
-    Action<RegionId, Moment, Effects> takeShares)
+internal sealed class PeerContact(IContactView state, SummaryWriter summaries, Restarts restarts, PeerLeases leases)
 {
     private readonly RegionId _self = state.Self;
     private readonly RegionSettings _settings = state.Settings;
@@ -83,7 +81,6 @@ internal sealed class PeerContact(
         if (VersionFloor.Refusal(from, beat.Summary) is { } why) return new Refused(RefusalCode.NotAllowed, why);
         if (_peers.Hear(beat.Summary, now.At)) _agenda.PlanSoon(now, effects);
         _restarts.Meet(beat.Summary, beat.Remembered, beat.RememberedBefore, now, effects);
-        takeShares(from, now, effects);
         return Summary(now) with
         {
             Remembered = _restarts.RememberedOf(from),

@@ -7,7 +7,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 /// <summary>Fetches the speeds that other regions have measured.</summary>
 /// <remarks>
 /// A heartbeat names the first change that its sender lacks, and the reply carries rows only if there are newer ones.
-/// No region passes on what it has fetched, so no run counts twice. A region of 0.2.0 neither asks nor answers.
+/// No region passes on what it has fetched, so no run counts twice.
 /// </remarks>
 internal sealed class SpeedExchange(ISpeedView state)
 {

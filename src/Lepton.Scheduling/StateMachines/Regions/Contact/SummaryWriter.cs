@@ -44,9 +44,7 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
     /// <summary>Counted once for all who beat at the same time.</summary>
     public RegionSummary? Last { get; private set; }
 
-    private (long Nodes, bool ReservedIsFree) Revision => !_peers.UsesClaims || !_peers.Known.Any(_peers.TakesClaims)
-        ? (_ledger.Revision, true)
-        : (_ledger.Revision + _ledger.HoldChanges, false);
+    private long Revision => _ledger.Revision + (_peers.UsesClaims ? _ledger.HoldChanges : 0);
 
     public RegionView View(Moment now) => View(now, new ReservedDevices(_state));
 
@@ -126,8 +124,8 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
 
     private NodeTotals CountNodes()
     {
-        // Only a claim can use a reserved node. Among regions of 0.3.0, a task is sent to find that out.
-        var reservedIsFree = Revision.ReservedIsFree;
+        // Only a claim can use a reserved node.
+        var reservedIsFree = !_peers.UsesClaims;
         var (total, free, taken, largest, ready) = (Capacity.Zero, Capacity.Zero, Capacity.Zero, Capacity.Zero, 0);
         foreach (var node in _ledger.Nodes)
         {
@@ -151,7 +149,7 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
         var (isEvacuated, rentable) = (_tenure.Row.IsEvacuated, _ledger.Rentable.Told);
         if (isEvacuated)
         {
-            // Regions of 0.2.0 do not know the flag, and send nothing to a region without capacity.
+            // Nothing is sent to a region without capacity.
             (ready, free) = (0, Capacity.Zero);
             if (!rentable.IsDefault) rentable = [.. rentable.Select(type => type with { IsOpen = false })];
         }
@@ -237,7 +235,7 @@ internal sealed class SummaryWriter(IContactView state, RunningWork work)
     private static Capacity AtLeastZero(Capacity c) => new(Math.Max(0, c.MilliCpu), Math.Max(0, c.MemoryBytes));
 
     private sealed record NodeTotals(
-        (long, bool) Revision,
+        long Revision,
         int Nodes,
         int Ready,
         Capacity Total,

@@ -89,7 +89,8 @@ internal sealed class TaskNews(
             movesLeft = placed.Template.MaxMoves;
             if (waits.Cause == AttemptEndCause.NotStarted)
             {
-                var reason = Planning.GuestReturns.ReasonOf(waits);
+                var reason = waits.SentBackFor;
+                if (reason == SendBackReason.Unspecified) reason = SendBackReason.Unavailable;
                 refusals = _refusals.After(placed, waits.Message, reason, now);
                 var fitsNever = reason == SendBackReason.NeverFits;
                 _state.Setups.HearRefusal(task, job.GroupOf(task.Index), placed.Region, fitsNever);

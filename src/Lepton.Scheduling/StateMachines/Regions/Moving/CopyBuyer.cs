@@ -258,8 +258,7 @@ internal sealed class CopyBuyer(IMovingView state)
     private void Buy(Demand demand, Moment now, Effects effects)
     {
         foreach (var other in _demands.Values.Where(other => other.Inputs == demand.Inputs)) other.Lost = 0;
-        var copies = PeerOf(demand.To)?.Summary is { ReadyNodes: > 0 } summary
-            && summary.Abilities.OrEmpty().Contains(Ability.Copy);
+        var copies = PeerOf(demand.To)?.Summary is { ReadyNodes: > 0 };
 
         // A copy that is evicted again and again might never serve the job.
         if (!copies || demand.IsOfOneJob || demand.Orders >= MostOrders)

@@ -34,9 +34,9 @@ internal sealed class Movable(IMovingView state)
         if (StartGates.MustStay(state, placed)) return false;
         if (isRollback) return true;
 
-        // A region of 0.3.0 does not resize guests, so a gang would stay small there for good.
+        // A gang grows in another region only by claims.
         var mayGrow = placed.Region == state.Self && placed.Gang?.Members.Length < placed.Template.Elastic?.Max;
-        if (mayGrow && (state.Fleet.Regions.IsEmpty || !state.Peers.Known.All(state.Peers.TakesClaims))) return false;
+        if (mayGrow && state.Fleet.Regions.IsEmpty) return false;
         if (placed.IsSurplus || state.Auctions.GetValueOrDefault(placed.Task)?.Winner is not null) return false;
         if (IsSizedByBids(placed)) return false;
         if (now.At - started < Limits.MinimumRun) return false;

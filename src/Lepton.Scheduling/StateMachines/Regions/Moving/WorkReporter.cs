@@ -33,7 +33,7 @@ internal sealed class WorkReporter(IMovingView state, Movable movable, ReservedN
             state.Links.Table)
         {
             Quotas = [.. new PoolReporter(state).Quotas()],
-            CanSwap = state.Peers.UsesClaims,
+            CanSwap = true,
             CopyDemands = buyer.Report(),
         };
     }
@@ -134,7 +134,7 @@ internal sealed class WorkReporter(IMovingView state, Movable movable, ReservedN
     /// <summary>Prices the inputs and the declared data that a move would have to bring to each region.</summary>
     private ImmutableSortedDictionary<string, double>? DataSeconds(PlacedTask placed, ImmutableArray<RegionId> regions)
     {
-        if (placed.Template.Places().IsEmpty || state.Settings.FetchesAfterPlacement) return null;
+        if (placed.Template.Places().IsEmpty) return null;
         var prices = regions.Where(region => region != placed.Region).ToImmutableSortedDictionary(
             region => region.Value,
             region => PlacePrice.InSeconds(state.Regions.Transfer(placed.Shape, placed.Template, (region, 0), region)),
@@ -197,7 +197,7 @@ internal sealed class WorkReporter(IMovingView state, Movable movable, ReservedN
     private static long MilliOf(Demand demand) =>
         demand.NeedsDevices ? Peer.DeviceMilli(demand) : demand.Capacity.MilliCpu;
 
-    /// <summary>An elastic gang that returns from a region of 0.3.0 can grow again, which counts as speed.</summary>
+    /// <summary>An elastic gang that its host may not resize can grow after its return. That counts as speed.</summary>
     private WorkCount WithGrowth(WorkCount count, in Workload work, Reach reach)
     {
         if (count is not { Speeds: { } speeds, OptimizesCost: false }) return count;

@@ -66,12 +66,7 @@ internal sealed class FetchAhead(IOrdersView state)
 
     private IEnumerable<(Reservation Reservation, NodeEntry Node)> Wanted()
     {
-        if (state.Reservations.OfNodes.Count == 0 || !state.Reservations.IsNumbered
-            || state.Settings.FetchesAfterPlacement)
-        {
-            return [];
-        }
-
+        if (state.Reservations.OfNodes.Count == 0 || !state.Reservations.IsNumbered) return [];
         return from reservation in state.Reservations.OfNodes
                where reservation.Kind is ReservationKind.Reservation or ReservationKind.Preemption
                    or ReservationKind.Assignment

@@ -47,10 +47,10 @@ internal sealed class SentGuests(IWorkView state)
         {
             if (attempt.Number > 0) effects.Send(Address.Of(task), new RecallAttempt(attempt), SendMode.Once);
         }
-        else if (state.Peers.Find(placed.Region) is { Summary: { } host } peer && !state.Peers.IsSilent(peer, now.At))
+        else if (state.Peers.Find(placed.Region) is { Summary: not null } peer && !state.Peers.IsSilent(peer, now.At))
         {
             var update = new AttemptUpdate(spec.Revision, placed.Priority, StartGates.MustStay(spec, placed));
-            if (spec.Revision == 0 || !Abilities.OfSilo(host).Contains(Ability.Update)) _behind.Remove(task);
+            if (spec.Revision == 0) _behind.Remove(task);
             else effects.Send(Address.Of(task, placed.Region), new UpdateGuest(attempt, update), SendMode.Once);
         }
     }

@@ -251,7 +251,7 @@ internal sealed class GangPass(
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder)
         {
             IsResizable = group.Template.IsElasticGang && job.LastMemberOf(first) is null
-                && _peers.TakesClaims(Tried[0].Region),
+                && Tried[0].Region is not null,
         };
         return Start(shape, asker, gang, now, effects);
     }

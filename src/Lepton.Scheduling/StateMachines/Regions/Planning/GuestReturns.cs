@@ -15,9 +15,6 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// <summary>Tasks of other regions that find no place here and go back to their owner.</summary>
 internal sealed class GuestReturns(IPlanningView state, Dispatcher orders, Never never)
 {
-    /// <summary>Regions of 0.2.0 and older have no reason code, and know this case by its first words.</summary>
-    private const string NoNode = "None of the";
-
     private readonly IPlanningView _state = state;
     private readonly RegionId _self = state.Self;
     private readonly RegionSettings _settings = state.Settings;
@@ -25,11 +22,6 @@ internal sealed class GuestReturns(IPlanningView state, Dispatcher orders, Never
     private readonly NodeLedger _ledger = state.Ledger;
     private readonly TaskQueue _queue = state.Queue;
     private readonly QueueUsage _usage = state.QueueUsage;
-
-    public static SendBackReason ReasonOf(TaskWaits waits) =>
-        waits.SentBackFor != SendBackReason.Unspecified ? waits.SentBackFor
-        : waits.Message.StartsWith(NoNode, StringComparison.Ordinal) ? SendBackReason.NeverFits
-        : SendBackReason.Unavailable;
 
     public void SendBack(WaitingTask guest, string why, Effects effects) =>
         orders.SendBack(new SendBackProposal(guest.Task, why), effects);
@@ -91,9 +83,6 @@ internal sealed class GuestReturns(IPlanningView state, Dispatcher orders, Never
 
         if (!fitsNever && _state.Prefetches.Find(first) is not null) return;
         var takesClaims = _state.Fleet.IsClaimedFor(first);
-
-        // A stand-in of 0.4.0 makes no claims, so its guest stays for its reservation.
-        if (!fitsNever && !takesClaims && first.IsBuddy() && _state.Reservations.Of(first) is not null) return;
         if (!fitsNever && takesClaims && _state.Reservations.IsActive(first)) return;
 
         // An owner that makes claims keeps the task's place in this queue, and has all other regions too.
@@ -110,7 +99,7 @@ internal sealed class GuestReturns(IPlanningView state, Dispatcher orders, Never
 
         var why = beyondQuota ? $"Queue {guest.Queue} of {_self} can never hold {Wording.Asked(guest.Shape.Demand)}."
             : !_state.CouldEverFitHere(guest.Shape)
-                ? $"{NoNode} {_ledger.Nodes.Count} nodes of {_self} that it may use holds "
+                ? $"None of the {_ledger.Nodes.Count} nodes of {_self} that it may use holds "
                     + $"{Wording.Asked(guest.Shape.Demand)}."
             : fitsNever ? $"It can never start in {_self}."
             : $"It found no capacity in {_self} for {Wording.Seconds(now.At - guest.QueuedAt)}.";

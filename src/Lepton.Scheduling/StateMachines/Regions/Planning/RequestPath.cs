@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
@@ -57,12 +56,11 @@ internal sealed class RequestPath(
         return reservation is null || commit.Apply(reservation, now, effects) is null ? found : null;
     }
 
-    /// <summary>A full region in whose queue the work can wait without a claim.</summary>
+    /// <summary>Another region whose pools would rent for the work, which then waits there.</summary>
     private Peer? WaitsIn(in Request request, Moment now)
     {
         var (shape, asker) = (request.Shape, request.By);
         var closed = request.Auction.IsBound ? state.Settings.Fleet : request.Closed;
-        if (Yielding(shape, asker, closed, now) is { } yielding) return yielding;
         var mayRentHere = request.Admitted is not null && !RulesOutOwnPools(shape, asker, now);
         return state.Picker.PickRenting(shape, asker.Members, mayRentHere, closed, now.At);
     }
@@ -71,14 +69,4 @@ internal sealed class RequestPath(
     private bool RulesOutOwnPools(TaskShape shape, in Asker asker, Moment now) =>
         shape.Neighbours is not null && !state.Ledger.Rentable.IsEmpty && shape.Allows(state.Self)
         && never.Why(shape, Work.Of(state, shape, asker), now) is not null;
-
-    /// <summary>A region that takes no claims from this one, and whose summary says that it would preempt.</summary>
-    private Peer? Yielding(TaskShape shape, in Asker asker, ImmutableArray<RegionId> closed, Moment now)
-    {
-        if (state.Fleet.Regions.Length == state.Peers.Fleet.Length || shape.PinnedTo is not null) return null;
-        if (state.Reservations.Of(asker.Task) is { Nodes.IsActive: true, StopAt: null }) return null;
-        if (state.KeepsFailing(asker.Task, asker.Members)) return null;
-        var claim = new Claim(state.QueueUsage.Tree.NameOf(asker.Queue), asker.Priority);
-        return state.Picker.PickYielding(shape, asker.Members, claim, closed.AddRange(state.Fleet.Regions), now.At);
-    }
 }

@@ -37,8 +37,8 @@ internal sealed class ShareMoves(
     public Reply Report(AskShares ask, Moment now)
     {
         if (!state.Tenure.MayStart || !state.Peers.UsesClaims) return new Busy(state.Settings.ResendFirst);
-        var report = new ShareReport(state.Self, state.Fleet.Regions, [], _shares.Transfers);
-        if (ask.Elsewhere.IsDefault || _shares.Layout is not { } layout) return report;
+        var report = new ShareReport(state.Self, state.Fleet.Regions, _shares.Transfers);
+        if (_shares.Layout is not { } layout) return report;
         _report = (_report.Number + 1, now.At, true);
         return report with { Position = _reporter.Position(layout, ask.Elsewhere, _report.Number, now) };
     }
@@ -61,19 +61,6 @@ internal sealed class ShareMoves(
         commit.Apply(_uses.Nominate(order.Stops, now), now, effects);
         state.Agenda.NoteChange();
         return Ack.Done;
-    }
-
-    /// <summary>Takes the transfers of 0.4.0 that a region tells.</summary>
-    public void Hear(RegionId region, Moment now, Effects effects)
-    {
-        foreach (var transfer in state.Peers.Find(region)?.Summary?.Load?.Transfers.OrEmpty() ?? [])
-        {
-            var isItsOwn = transfer.From == region || transfer.To == region;
-            if (!isItsOwn || transfer.Quota.Role != ShareRole.Undivided || _shares.Increase(transfer) <= 0) continue;
-            _shares.Record(transfer);
-            effects.Save();
-            Apply(now, effects);
-        }
     }
 
     /// <summary>Follows the time, the settings, and the lease of the region's own buddy jobs.</summary>
@@ -126,8 +113,8 @@ internal sealed class ShareMoves(
         return before != (_shares.Order?.Ceilings.Length ?? 0, _shares.AwaitsOrder, _shares.IsFrozen);
     }
 
-    private bool IsLost(RegionId home, Moment now) => state.Peers.Find(home) is { } peer
-        && state.Peers.IsDelegationLost(peer, now.At) && peer.Summary is null or { Load.TakesStandIns: true };
+    private bool IsLost(RegionId home, Moment now) =>
+        state.Peers.Find(home) is { } peer && state.Peers.IsDelegationLost(peer, now.At);
 
     private void Apply(Moment now, Effects effects)
     {

@@ -67,7 +67,6 @@ internal sealed class SpotOrders(IPlanningView state, SpotHost host)
     public void Leave(List<PlacedTask> members, Moment now, Effects effects)
     {
         var (first, nodes) = (members[0], members.Select(member => member.Node).OfType<NodeId>().Distinct());
-        if (!FleetOffers.TakesOrders(state, first.Region)) return;
         Tell(first.Region, new(first.Task, IsMove: true, null, 0) { Leaves = [.. nodes] }, now, effects);
     }
 

@@ -61,7 +61,7 @@ internal sealed class SpotReturns(IPlanningView state, TaskMoves moves, SpotOrde
                 {
                     Move(members, region, OfferChoice.None);
                 }
-                else if (plans.OfferOf(group, members[0]) is { } from && policy.MoveFrom(from, CanOrder) is { } to)
+                else if (plans.OfferOf(group, members[0]) is { } from && policy.MoveFrom(from) is { } to)
                 {
                     Order(job, members, policy, to, now);
                 }
@@ -79,8 +79,6 @@ internal sealed class SpotReturns(IPlanningView state, TaskMoves moves, SpotOrde
             now,
             effects);
     }
-
-    private bool CanOrder(SpotOffer offer) => FleetOffers.TakesOrders(state, offer.Region);
 
     private bool MayMove(List<PlacedTask> members) =>
         members[0] is { StartedAt: not null, Preemptible: true, Template.Replica: null } first

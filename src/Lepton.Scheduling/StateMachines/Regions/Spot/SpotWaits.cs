@@ -123,16 +123,11 @@ internal sealed class SpotWaits(IPlanningView state, Commit commit, SpotOrders o
 
         if (!hasSpot && job.Spec.Quote is null) return (stance with { Takes = null, Rents = [] }, null);
         var rent = stance.Rents is [var only] ? only : null;
-        if (rent is not null && !FleetOffers.TakesOrders(state, rent.Region))
-        {
-            stance = stance with { Choice = rent.IsSpot ? SpotChoice.Await : SpotChoice.Never };
-        }
-
         var choice = new OfferChoice(
             [.. stance.Takes!.SelectMany(offer => offer.Machines).Distinct().OrderBy(Name, StringComparer.Ordinal)],
             [.. stance.Rents.SelectMany(offer => offer.Machines).Distinct()])
         {
-            WaitsThere = stance.Rents.Any(offer => !offer.IsSpot || !FleetOffers.TakesOrders(state, offer.Region)),
+            WaitsThere = stance.Rents.Any(offer => !offer.IsSpot),
         };
         if (rent is not { IsOpen: true } || tasks == 0) return (stance, choice);
         job.Spot!.Orders[IdOf(group)] = new(IdOf(group), rent, stance, choice, now.At)

@@ -16,14 +16,14 @@ internal sealed class FleetLoad(IClaimView view)
     private List<Peer> _peers = [];
     private (QueueTree? Tree, long Changes) _countedAt;
 
-    /// <summary>The connected regions that take claims, as of the start of the pass.</summary>
+    /// <summary>The connected regions, as of the start of the pass.</summary>
     public ImmutableArray<RegionId> Regions { get; private set; } = [];
 
     /// <summary>The ranks of this region's own jobs.</summary>
     public ImmutableArray<QueueRanks> Ranks { get; set; } = [];
 
     public QueueLoad? Summarise() => !view.Peers.UsesClaims ? null
-        : new([.. Use()], Ranks, view.FleetShares.Undivided)
+        : new([.. Use()], Ranks, [])
         {
             TakesStandIns = true, Shares = [.. Shares()], QuotaHash = QuotaHash,
         };
@@ -42,7 +42,7 @@ internal sealed class FleetLoad(IClaimView view)
     {
         if (!view.Peers.UsesClaims) return;
         List<Peer> peers = [.. view.Peers.Fleet];
-        peers.RemoveAll(peer => !view.Peers.TakesClaims(peer) || !view.Peers.IsReachable(peer, now.At));
+        peers.RemoveAll(peer => !view.Peers.IsReachable(peer, now.At));
         var state = (view.QueueUsage.Tree, peers.Sum(peer => peer.Changes));
         if (state == _countedAt && peers.SequenceEqual(_peers)) return;
         (_countedAt, _peers, Regions) = (state, peers, [.. peers.Select(peer => peer.Region)]);

@@ -38,9 +38,6 @@ internal sealed class FleetShares(IWorkView region)
 
     public ImmutableArray<ShareTransfer> Transfers => region.Tenure.RowOrNone?.ShareTransfers.OrEmpty() ?? [];
 
-    /// <summary>The transfers of 0.4.0. Both regions go on telling them, in case one has not heard of them.</summary>
-    public ImmutableArray<ShareTransfer> Undivided => Transfers.RemoveAll(one => one.Quota.Role != ShareRole.Undivided);
-
     public IEnumerable<ShareStatus> All => (Layout?.Shares ?? []).Select(share => share with
     {
         Amount = AmountOf(share.Quota, share.First),
@@ -57,7 +54,7 @@ internal sealed class FleetShares(IWorkView region)
     {
         if (!region.Peers.UsesClaims || region.Buddies.IsStandIn || region.Tenure.RowOrNone is not { } row) return;
         var isNew = !ReferenceEquals(_settings, region.Settings);
-        var stale = isNew ? Undivided.RemoveAll(one => IsUndivided(one.Quota)) : [];
+        var stale = isNew ? Transfers.RemoveAll(one => !HasLapsed(one.Quota)) : [];
         _gained = Transfers.Except(stale).GroupBy(one => one.Quota)
             .ToDictionary(same => same.Key, same => same.Sum(one => one.To == region.Self ? one.Amount : -one.Amount));
         if (isNew) Layout = new ShareLayout(_settings = region.Settings, _regions, FirstOf);
@@ -189,7 +186,7 @@ internal sealed class FleetShares(IWorkView region)
     /// <summary>By how much a transfer exceeds the known one; 0 if it is not one of this region.</summary>
     public long Increase(ShareTransfer told) =>
         (told.From == region.Self) == (told.To == region.Self) || told.Quota.Regions != _regions
-        || (told.Quota.Role == ShareRole.Undivided && !IsUndivided(told.Quota)) ? 0
+        || HasLapsed(told.Quota) ? 0
         : told.Amount - (Transfers.FirstOrDefault(known => IsSame(known, told))?.Amount ?? 0);
 
     public void Record(ShareTransfer transfer)
@@ -227,8 +224,9 @@ internal sealed class FleetShares(IWorkView region)
     private FleetQuotaKey UndividedKeyOf(QueueSettings queue, QuotaSettings quota) =>
         new(queue.Name, quota.Kind, quota.Fleet ?? 0, _regions);
 
-    private bool IsUndivided(FleetQuotaKey key) => region.Settings.Queues.OrEmpty().Any(
-        queue => queue.Quotas.OrEmpty().Any(quota => quota.FollowsDemand && UndividedKeyOf(queue, quota) == key));
+    /// <summary>A transfer that 0.4.0 has stored is part of the first share until its quota changes.</summary>
+    private bool HasLapsed(FleetQuotaKey key) => key.Role == ShareRole.Undivided && !region.Settings.Queues.OrEmpty()
+        .Any(queue => queue.Quotas.OrEmpty().Any(quota => quota.FollowsDemand && UndividedKeyOf(queue, quota) == key));
 
     private long FirstOf(QueueSettings queue, QuotaSettings quota) =>
         Math.Clamp(AmountOf(UndividedKeyOf(queue, quota), quota.Nominal), 0, quota.Fleet ?? 0);

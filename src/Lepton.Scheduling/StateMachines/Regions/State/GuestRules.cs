@@ -24,11 +24,11 @@ internal static class GuestRules
         Done = run.Done,
     };
 
-    /// <summary>Passes the news of a guest on to its owner, unless that is of 0.3.0 and would refuse it.</summary>
+    /// <summary>Passes the news of a guest on to its owner.</summary>
     public static void TellOwner(this IRegionView state, TaskFetches news, Effects effects)
     {
         var owner = news.Attempt.Task.Owner;
-        if (owner == state.Self || state.Peers.Find(owner)?.Summary is not { LinkRates.IsDefault: false }) return;
+        if (owner == state.Self || state.Peers.Find(owner)?.Summary is null) return;
         effects.Send(Address.Of(owner), news with { Host = state.Self }, SendMode.Once);
     }
 
@@ -36,7 +36,7 @@ internal static class GuestRules
     public static void NoteOverdue(this IRegionView state, Guest guest, TimeSpan overdue, Moment now, Effects effects)
     {
         if (guest.IsTakenBack || overdue <= state.Settings.DelegationTakeBack - state.Settings.DelegationLease) return;
-        guest.IsTakenBack = !state.Settings.HasNoClaims;
-        if (guest.IsTakenBack) state.Agenda.PlanSoon(now, effects);
+        guest.IsTakenBack = true;
+        state.Agenda.PlanSoon(now, effects);
     }
 }

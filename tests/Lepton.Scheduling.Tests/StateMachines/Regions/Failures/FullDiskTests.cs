@@ -59,7 +59,7 @@ public sealed class FullDiskTests
     [Fact]
     public void A_replica_starts_while_all_teams_are_held()
     {
-        _region.Ask(Specs.Says(Some.N2, spec: Some.Node() with { Abilities = [Ability.Service] }));
+        _region.Ask(Specs.Says(Some.N2, spec: Some.Node()));
         _region.Ask(Reading(1));
 
         Assert.True(Starts(s_big, Some.Template() with { Replica = new("chat", null, TimeSpan.FromHours(1)) }));

@@ -25,7 +25,7 @@ internal sealed class RegionPair
 
     public MachineHarness West { get; }
 
-    /// <summary>Bids travel as those of 0.5.0 do.</summary>
+    /// <summary>Bids travel without their causes.</summary>
     public bool OmitsCauses { get; init; }
 
     public static NodeSpec Node(int gpus = 0) =>

@@ -134,23 +134,20 @@ public sealed class StartGatesTests
         Assert.DoesNotContain(said.Next, advice => advice.Contains("at most 0", StringComparison.Ordinal));
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public void A_stand_in_claims_in_a_full_region_unless_that_is_of_an_older_release(bool isNew)
+    [Fact]
+    public void A_stand_in_claims_in_a_full_region()
     {
         var region = StandIn();
-        var full = RegionHarness.Summary(Some.West, freeMilli: 0) with
-        {
-            Load = new([], [], []) { TakesStandIns = isNew },
-        };
+        var full = RegionHarness.Summary(Some.West, freeMilli: 0) with { Load = new([], [], []) };
 
         region.Ask(new HoldingNews(Some.Epoch1, region.Now, [], region.Now));
         region.Ask(new RegionBeat(full));
 
         var lists = region.AllSent.Select(sent => sent.Body).OfType<ClaimList>();
-        Assert.Equal(isNew ? [(Some.West, 1)] : [], lists.Select(list => (list.Holder!.Value, list.Claims.Length)));
+        Assert.Equal([(Some.West, 1)], lists.Select(list => (list.Holder!.Value, list.Claims.Length)));
         Assert.Empty(region.Dispatches());
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 2) with { Load = full.Load }));
-        Assert.Equal(isNew ? 0 : 1, region.Dispatches().Count);
+        Assert.Empty(region.Dispatches());
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class RegionChoiceTests
     private static TrainingRegion WithFreeT4(RegionSettings settings)
     {
         var region = new TrainingRegion(settings, ("H100", 1));
-        region.Join("T4", 4, spec => spec with { Abilities = JobNeeds.All.Add(Ability.GangAddress) });
+        region.Join("T4", 4, spec => spec with { Abilities = JobNeeds.All });
         region.Taught("T4", "H100").Submit(Job().On("H100"));
         return region;
     }

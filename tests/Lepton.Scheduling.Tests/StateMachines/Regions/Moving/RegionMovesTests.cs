@@ -111,6 +111,7 @@ public sealed class RegionMovesTests
         region.Post(ToWest);
         region.Answer<KeepRoom>(new RoomKept(region.Now + TimeSpan.FromMinutes(1)));
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 2)));
+        region.BidFree();
         Assert.Equal((1, Some.West), (region.Dispatches()[^1].Run.Task.Index, region.Dispatches()[^1].Region));
 
         region.Ask(RegionHarness.Waits(0, 1, AttemptEndCause.Migrated));

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Tasks;
 
@@ -16,7 +15,7 @@ public sealed class SentGuestsTests
     [Fact]
     public void A_task_that_waits_there_is_called_back_and_sent_again_as_updated()
     {
-        var region = Delegated(JobNeeds.All);
+        var region = Delegated();
         region.Ask(s_update);
         Assert.False(region.HasWaiting<RecallAttempt>());
 
@@ -27,25 +26,23 @@ public sealed class SentGuestsTests
         Assert.Equal([50, 90], region.Dispatches().Select(order => order.Run.Priority));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Only_a_host_with_the_ability_hears_the_priority_of_a_task_that_has_a_node(bool isAble)
+    [Fact]
+    public void A_host_hears_the_priority_of_a_task_that_has_a_node()
     {
-        var region = Delegated(isAble ? JobNeeds.All : JobNeeds.All.Remove(Ability.Update));
+        var region = Delegated();
         region.AnswerDispatches();
         region.Ask(s_update);
 
         region.Answer<RecallAttempt>(s_hasNode);
 
         var told = region.Pass(TimeSpan.FromSeconds(1)).AllSent.Select(send => send.Body).OfType<UpdateGuest>();
-        Assert.Equal(isAble ? [90] : [], told.Select(news => news.Update.Priority).Distinct());
+        Assert.Equal([90], told.Select(news => news.Update.Priority).Distinct());
     }
 
     [Fact]
     public void A_task_that_waits_there_is_called_back_when_its_queue_is_held_here()
     {
-        var region = Delegated(JobNeeds.All.Remove(Ability.Update));
+        var region = Delegated();
         region.AnswerDispatches();
 
         region.Ask(new TakeSettings(Some.Settings() with { Queues = [new() { Name = "default", IsHeld = true }] }));
@@ -89,10 +86,10 @@ public sealed class SentGuestsTests
         Assert.False(task.HasWaiting<GuestStop>());
     }
 
-    private static MachineHarness Delegated(ImmutableArray<string> abilities)
+    private static MachineHarness Delegated()
     {
         var region = RegionHarness.Confirmed();
-        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West) with { Abilities = abilities }));
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West)));
         region.Ask(Specs.Ready(s_spec));
         Assert.Equal(Some.West, Assert.Single(region.Dispatches()).Region);
         return region;

@@ -41,7 +41,6 @@ internal sealed class TrainingRegion
         var (id, now) = (new NodeId(Some.East, $"n{_nodes.Count}"), Region.Now);
         var spec = Gpus.Node([.. Enumerable.Range(0, gpus).Select(i => Gpus.Of($"{id.Name}-{i}", model, 40))]) with
         {
-            Abilities = [Ability.GangAddress, Ability.GangRoles],
         };
         spec = change?.Invoke(spec) ?? spec;
         _nodes[id] = (model, 1);

@@ -89,8 +89,7 @@ internal sealed class CopyJobs(ICopyView state)
 
     /// <summary>Whether the node could run a copy for a task of this shape now.</summary>
     public static bool Takes(NodeEntry node, TaskShape shape) =>
-        node is { Phase: NodePhase.Ready, Spec: { } spec } && spec.Abilities.OrEmpty().Contains(Ability.Copy)
-        && !node.IsClosedTo(shape.Team) && shape.Suits(node);
+        node is { Phase: NodePhase.Ready, Spec: not null } && !node.IsClosedTo(shape.Team) && shape.Suits(node);
 
     /// <summary>Cancels the jobs that would bring back what was released. Returns whether there are any.</summary>
     public bool Cancel(ReleaseCopy ask, Effects effects)

@@ -39,7 +39,7 @@ internal sealed class CopyTable(ICopyView state)
     /// <summary>The allowed regions in which an own job has to wait for a copy.</summary>
     public ImmutableArray<RegionId> Closed(TaskShape shape, JobId job)
     {
-        if (shape.Inputs.IsEmpty || state.Settings.FetchesAfterPlacement) return [];
+        if (shape.Inputs.IsEmpty) return [];
         if (state.Queue.Find(job) is not { Spec.Groups: [{ Template.CopyTarget: null }, ..] }) return [];
         var opened = _opened.GetValueOrDefault(job);
         return shape.Allowed.RemoveAll(region => opened?.Contains(region) == true
@@ -87,14 +87,13 @@ internal sealed class CopyTable(ICopyView state)
 
     /// <summary>Whether a node would take long to fetch a task's inputs from other regions.</summary>
     public bool Crosses(TaskShape shape, NodeEntry node) =>
-        shape is { NeedsDevices: true, Inputs.IsEmpty: false } && !state.Settings.FetchesAfterPlacement
+        shape is { NeedsDevices: true, Inputs.IsEmpty: false }
         && shape.Inputs.Where(input => input.IsFarFrom(state.Self) && !node.Has(input.Key) && !Store.Has(input.Key))
             .Sum(input => state.Links.Cost(input.Region!.Value, state.Self, input.SizeBytes).Seconds) > CheapSeconds;
 
     /// <summary>The copies for the region's summary.</summary>
     public ImmutableArray<DataCopy> Report()
     {
-        if (state.Settings.FetchesAfterPlacement) return default;
         if (_whole is not var (respecified, stored, whole) || respecified != state.Ledger.Respecified
             || stored != Store.All)
         {

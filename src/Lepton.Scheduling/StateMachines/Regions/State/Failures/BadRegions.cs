@@ -22,7 +22,7 @@ internal sealed class BadRegions(RegionState state)
     private RegionQuarantine? _quarantine;
     private DateTimeOffset _now;
 
-    public bool IsOn => state.Peers.Fleet.Length > 0 && !state.Settings.HasNoClaims;
+    public bool IsOn => state.Peers.Fleet.Length > 0;
 
     /// <summary>Why this region's store cannot be written; null: it can.</summary>
     public string? StoreTrouble { get; set; }

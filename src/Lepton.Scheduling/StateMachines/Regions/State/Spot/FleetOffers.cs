@@ -15,11 +15,6 @@ internal sealed class FleetOffers(
 {
     private static readonly PoolSettings s_defaults = new("", [], 0);
 
-    /// <summary>Whether a region rents only the offers that an owner names, and does so on request.</summary>
-    public static bool TakesOrders(IRegionView state, RegionId region) => region == state.Self
-        || (state.Peers.Find(region)?.Summary is { } summary
-            && Abilities.OfSilo(summary).Contains(Ability.SpotOffers));
-
     /// <summary>A silent region may soon be back, so its spot is awaited. Nothing relies on it on demand.</summary>
     public List<SpotOffer> In(IEnumerable<RegionId> regions)
     {
@@ -28,16 +23,8 @@ internal sealed class FleetOffers(
         {
             var peer = state.Peers.Find(region);
             var isHeard = peer is null || state.Peers.IsReachable(peer, now.At);
-            var offers = Of(region, peer).Where(one => isHeard || one.Offer.IsSpot).ToList();
-
-            // A region up to 0.5.0 takes its next spot offer after a stock-out, so its dearest one counts.
-            var least = TakesOrders(state, region) ? 0
-                : offers.Where(one => one.Offer.IsSpot).Select(one => one.Offer.UsdPerHour).DefaultIfEmpty().Max();
-            found.AddRange(offers.Select(one => (one.Offer with
-            {
-                IsOpen = one.Offer.IsOpen && isHeard,
-                UsdPerHour = Math.Max(one.Offer.UsdPerHour, one.Offer.IsSpot ? least : 0),
-            }, one.Speed)));
+            found.AddRange(Of(region, peer).Where(one => isHeard || one.Offer.IsSpot)
+                .Select(one => (one.Offer with { IsOpen = one.Offer.IsOpen && isHeard }, one.Speed)));
         }
 
         return OfBestModel(found);
