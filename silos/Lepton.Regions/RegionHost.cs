@@ -301,6 +301,7 @@ public sealed class RegionHost : IAsyncDisposable
         if (!hasSignIn) services.AddTransient<IStartupFilter, OwnerGuard>();
         if (!configuration.IsSeatOnly) services.AddDoor(configuration);
         services.AddLeptonApi();
+        InProcessServer.Add(services, configuration);
         services.AddSingleton<Api.Guarding.OpenShare>(
             provider => () => provider.GetRequiredService<CongestionControl>().Share);
         services.AddSingleton(provider =>

@@ -14,8 +14,7 @@ public interface ILeptonJobs
     /// <param name="content">It must be able to seek. It is read from its start, and stays open.</param>
     /// <param name="within">The regions in which it may be stored; null: all.</param>
     Task<string> UploadAsync(
-        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} uploads nothing.");
+        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default);
 
     /// <summary>Reads a spec and says what it would become, or everything that is wrong with it. Stores nothing.</summary>
     Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default);
@@ -29,35 +28,28 @@ public interface ILeptonJobs
     Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default);
 
     /// <summary>The tasks that have ended after a cursor. No end is lost, but one may come twice.</summary>
-    Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} reports no ends.");
+    Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default);
 
     /// <summary>How a job has spent its time. The index of a task limits that to the task, or to its gang.</summary>
-    Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} reports no goodput.");
+    Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default);
 
     /// <summary>How many of its tasks wait, run and are over.</summary>
-    Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} counts no tasks.");
+    Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default);
 
     /// <summary>The progress of a map, and the next of its ranges that have results.</summary>
-    Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} reads no maps.");
+    Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default);
 
     /// <summary>Opens the results of the range that begins with this item: one JSON line for each item.</summary>
-    Task<Stream> OpenMapRangeAsync(string id, int first, string? stepName = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} reads no maps.");
+    Task<Stream> OpenMapRangeAsync(string id, int first, string? stepName = null, CancellationToken cancel = default);
 
     /// <summary>
     /// The events of jobs, until it is cancelled. It outlasts restarts and outages, and where events may be missing it
     /// yields a <see cref="JobEventKind.Gap"/>.
     /// </summary>
-    IAsyncEnumerable<JobEvent> WatchJobsAsync(JobEventFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} has no events of jobs.");
+    IAsyncEnumerable<JobEvent> WatchJobsAsync(JobEventFilter filter, CancellationToken cancel = default);
 
     /// <summary>One page of a region's job events. <see cref="WatchJobsAsync"/> repeats it for all regions.</summary>
-    Task<JobEventPage> ReadJobEventsAsync(JobEventQuery query, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} has no events of jobs.");
+    Task<JobEventPage> ReadJobEventsAsync(JobEventQuery query, CancellationToken cancel = default);
 
     /// <summary>A page of jobs, newest first.</summary>
     Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default);
@@ -66,31 +58,25 @@ public interface ILeptonJobs
     /// Runs a job that is over again, as a new job of the same spec; the old one stays as it is. Returns when the new one
     /// is durable.
     /// </summary>
-    Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} runs no job again.");
+    Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel = default);
 
     /// <summary>Changes the priority, queue or time limit of a job, with the checks of a submit.</summary>
-    Task<JobChange> UpdateJobAsync(string id, JobUpdate update, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} updates no job.");
+    Task<JobChange> UpdateJobAsync(string id, JobUpdate update, CancellationToken cancel = default);
 
     /// <summary>Lets no further task of a job start. Running tasks continue.</summary>
-    Task<JobChange> HoldJobAsync(string id, string? reason = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} holds no job.");
+    Task<JobChange> HoldJobAsync(string id, string? reason = null, CancellationToken cancel = default);
 
     /// <summary>Ends the hold of a job. Only an operator can end the hold of an operator.</summary>
-    Task<JobChange> ReleaseJobAsync(string id, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} holds no job.");
+    Task<JobChange> ReleaseJobAsync(string id, CancellationToken cancel = default);
 
     /// <summary>Protects a job with its outputs, checkpoints and logs from retention, or ends that.</summary>
-    Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} keeps no job.");
+    Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default);
 
     /// <summary>
     /// Deletes ended jobs with their files and logs, or only their working files. A filter takes one page of jobs with
     /// each call; <see cref="LeptonDeletions.DeleteAllAsync"/> takes all.
     /// </summary>
-    Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} deletes no job.");
+    Task<DeletionReport> DeleteJobsAsync(DeleteOptions options, CancellationToken cancel = default);
 
     /// <summary>Asks all tasks of a job to end. Returns when the wish is durable; the tasks end later.</summary>
     Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default);

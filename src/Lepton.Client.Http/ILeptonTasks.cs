@@ -16,16 +16,13 @@ public interface ILeptonTasks
     /// <summary>
     /// Lets a running task go on in another region. Returns when room is kept for it there and it was told to stop.
     /// </summary>
-    Task<MoveAccepted> MoveTaskAsync(string id, MoveOptions options, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} moves no work.");
+    Task<MoveAccepted> MoveTaskAsync(string id, MoveOptions options, CancellationToken cancel = default);
 
     /// <summary>What the task has reported, as curves; also while it runs.</summary>
-    Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not report metrics.");
+    Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel = default);
 
     /// <summary>A page of tasks side by side: their parameters, and the last value of each metric.</summary>
-    Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} compares no tasks.");
+    Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default);
 
     /// <summary>Why the task is where it is, with numbers, and what would help.</summary>
     Task<TaskExplanation> ExplainAsync(string id, CancellationToken cancel = default);
@@ -37,15 +34,12 @@ public interface ILeptonTasks
     /// Opens an output of a task by its name, in whichever region it lies. A transfer that broke goes on at
     /// <paramref name="offset"/>, which is less than its size.
     /// </summary>
-    Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} gives no outputs.");
+    Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default);
 
     /// <summary>The checkpoints that the task has saved and its regions keep; also while it runs.</summary>
-    Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} gives no checkpoints.");
+    Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default);
 
     /// <summary>Opens a file of the checkpoint with this id, as <see cref="OpenOutputAsync"/> does.</summary>
     Task<OutputContent> OpenCheckpointFileAsync(
-        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} gives no checkpoints.");
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default);
 }

@@ -12,7 +12,8 @@ namespace Lepton.Client.Testing;
 /// refuses specs that name a command, and calls about the fleet itself.
 /// </summary>
 /// <param name="services">The app's services. Each call gets a scope of them.</param>
-public sealed class TestLepton(IServiceProvider services) : ILepton, IRunsInProcess, IDisposable, IAsyncDisposable
+public sealed class TestLepton(IServiceProvider services)
+    : ILepton, IRefusesCalls, IRunsInProcess, IDisposable, IAsyncDisposable
 {
     /// <summary>The name of its only region.</summary>
     public const string Region = "test";
@@ -151,29 +152,10 @@ public sealed class TestLepton(IServiceProvider services) : ILepton, IRunsInProc
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    Task<SpecCheck> ILeptonJobs.ValidateAsync(string specJson, CancellationToken cancel) => throw Unsupported();
-
-    Task<SubmitOutlook> ILeptonJobs.DryRunAsync(string specJson, CancellationToken cancel) => throw Unsupported();
-
-    Task<CancelAccepted> ILeptonTasks.CancelTaskAsync(string id, CancelOptions options, CancellationToken cancel) =>
-        throw Unsupported();
-
-    Task<TaskExplanation> ILeptonTasks.ExplainAsync(string id, CancellationToken cancel) => throw Unsupported();
-
-    Task<LogPage> ILeptonTasks.ReadLogAsync(string id, LogRead read, CancellationToken cancel) => throw Unsupported();
-
-    Task<Page<NodeDetail>> ILeptonFleet.ListNodesAsync(NodeFilter filter, CancellationToken cancel) =>
-        throw Unsupported();
-
-    Task<NodeHeld> ILeptonFleet.HoldNodeAsync(string id, NodeAction action, string? reason, CancellationToken cancel) =>
-        throw Unsupported();
-
-    Task<string> ILeptonFleet.GetSchemaAsync(string kind, CancellationToken cancel) => throw Unsupported();
-
     internal static string Sha256(byte[] bytes) => Convert.ToHexString(SHA256.HashData(bytes)).ToLowerInvariant();
 
     private static NotSupportedException Unsupported([CallerMemberName] string call = "") =>
-        new($"{nameof(TestLepton)} does not offer {call}. Test that against a fleet, such as that of `lepton up`.");
+        IRefusesCalls.Refusal(typeof(TestLepton), call);
 
     private static LeptonException NotFound(string what) =>
         LeptonException.Of(ProblemCodes.NotFound, $"There is no {what}.");

@@ -8,8 +8,7 @@ namespace Lepton.Contracts;
 /// program in.
 /// </summary>
 /// <param name="pause">Between two tries.</param>
-/// <param name="key">That the program shows; null: none.</param>
-public sealed class GatewayRetry(IPEndPoint gateway, TimeSpan pause, string? key = null) : IClientConnectionRetryFilter
+public sealed class GatewayRetry(IPEndPoint gateway, TimeSpan pause) : IClientConnectionRetryFilter
 {
     /// <summary>
     /// How often a client asks which grains there are. A silo that still starts says none, and whoever has heard that can
@@ -17,22 +16,12 @@ public sealed class GatewayRetry(IPEndPoint gateway, TimeSpan pause, string? key
     /// </summary>
     public static readonly TimeSpan LearnGrainsEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>What the gateway has said of the key last.</summary>
-    public GatewayAnswer Answer { get; private set; } = new(null, null);
-
-    /// <summary>Why the gateway lets nobody in with this key; null: it does, or has not said so.</summary>
-    public string? Refusal => Answer.Refusal;
-
-    /// <summary>A program that somebody waits for gives up then; a service goes on.</summary>
-    public bool EndsIfRefused { get; init; }
-
-    /// <summary>Of a gateway on another machine; null: it is on this one.</summary>
-    public GatewayTls? Tls { get; init; }
+    /// <summary>Why the gateway does not let this program in; null: it does, or has not said so.</summary>
+    public string? Refusal { get; private set; }
 
     public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
     {
-        Answer = await GatewayPass.AskFor(gateway, key, Tls, cancellationToken);
-        if (EndsIfRefused && Refusal is not null) return false;
+        Refusal = (await GatewayPass.AskFor(gateway, null, null, null, cancellationToken)).Refusal;
         await Task.Delay(pause, cancellationToken);
         return true;
     }

@@ -152,16 +152,6 @@ public sealed class ClusterLepton : ILepton
     /// <summary>Holds a sentence for each region that sees the fleet otherwise than this one does.</summary>
     public ConcurrentDictionary<string, string> Disagreements => _state.Disagreements;
 
-    /// <summary>Gives the client that relays calls to a region, or null for a region that is asked directly.</summary>
-    internal Func<RegionEndpoint, ILepton?> Relay
-    {
-        init
-        {
-            var direct = _state.Settings.Peers;
-            _state.Settings = _state.Settings with { Peers = (to, token) => value(to) ?? direct(to, token) };
-        }
-    }
-
     /// <summary>Returns the same server for another caller. The default caller is <see cref="Caller.Local"/>.</summary>
     public ClusterLepton For(Caller caller) => new(_state, caller, null);
 
@@ -216,8 +206,8 @@ public sealed class ClusterLepton : ILepton
     public Task<JobEventPage> ReadJobEventsAsync(JobEventQuery query, CancellationToken cancel = default) =>
         _topics.JobEvents.ReadAsync(query, cancel);
 
-    /// <summary>This server's subscription to the stream of job events.</summary>
-    internal IAsyncDisposable Journal => _state.Subscription;
+    /// <summary>The number of the newest job event that the stream has delivered to this server.</summary>
+    internal long LastStreamed => _state.Journal.Value.Delivered;
 
     public Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
         _topics.Silos.ListSilosAsync(region, cancel);

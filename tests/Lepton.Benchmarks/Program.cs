@@ -35,6 +35,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     EndToEndVerb.Create(),
     EndToEndVerb.CreateRegion(),
     CliVerb.Create(),
+    ClientsVerb.Create(),
     StartupVerb.Create(),
     SetupVerb.Create(),
     LongRunVerb.Create(),

@@ -198,22 +198,6 @@ public sealed class OtherUserTests
     }
 
     /// <summary>What an Orleans client says first, and the end of a line, which an HTTP server answers.</summary>
-    private static async Task<byte[]> HelloOfOrleans(string region)
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using var client = new OrleansLepton(region, listener.LocalEndpoint.ToString()!);
-        using var stop = new CancellationTokenSource();
-        var asked = client.GetRegionAsync(region, stop.Token);
-        var (bytes, count) = (new byte[4096], 0);
-        while (count == 0 || bytes.AsSpan().StartsWith("lepton-"u8))        // it first asks for the other gateways
-        {
-            using var accepted = await listener.AcceptSocketAsync(Cancel);
-            count = await accepted.ReceiveAsync(bytes, Cancel);
-        }
-
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<Exception>(() => asked);
-        return [.. bytes[..count], .. "\r\n"u8];
-    }
+    private static async Task<byte[]> HelloOfOrleans(string region) =>
+        [.. await OrleansHello.Of(region), .. "\r\n"u8];
 }

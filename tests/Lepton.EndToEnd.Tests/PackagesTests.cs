@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Lepton.Client;
@@ -38,7 +37,7 @@ public sealed class PackagesTests : IDisposable
         await TrainsTheSample(region, tool);
         await Squares("Lepton.Client", $"new HttpLepton(new Uri(\"{region.Server}\"))");
         await Squares("Lepton.Client.Orleans", $"new OrleansLepton(\"us-east\", \"{region.Gateway}\")");
-        await AnswersAlike(region);
+        await HasOnlyClientsWithTheirDocumentation();
         await RunsAMethod(region);
         await WorksBesideTheSiloOfAnApp(region);
     }
@@ -67,24 +66,17 @@ public sealed class PackagesTests : IDisposable
     }
 
     /// <summary>Both ways lead to the same jobs, in the same words.</summary>
-    private static async Task AnswersAlike(Fleet region)
+    /// <summary>No project of the server is a package, so no client can depend on one.</summary>
+    private async Task HasOnlyClientsWithTheirDocumentation()
     {
-        await using var near = new OrleansLepton("us-east", region.Gateway);
-        var far = region.Client();
-        var jobs = (await near.ListJobsAsync(new JobFilter { Name = "squares" })).Items;
-        Assert.Equal(2, jobs.Length);
-        foreach (var job in jobs)
+        var packages = Directory.GetFiles(Packages, "Lepton.*.nupkg");
+        Assert.Equal(3, packages.Length);
+        foreach (var package in packages)
         {
-            Assert.Equal((await far.GetJobAsync(job.Id)).EndedAt, (await near.GetJobAsync(job.Id)).EndedAt);
-            var log = new LogRead();
-            var (here, there) = (await near.ReadLogAsync($"{job.Id}/2", log), await far.ReadLogAsync($"{job.Id}/2", log));
-            Assert.Equal("4\n", Encoding.UTF8.GetString(here.Bytes.Span));
-            Assert.Equal(there.Bytes.ToArray(), here.Bytes.ToArray());
+            await using var zip = await System.IO.Compression.ZipFile.OpenReadAsync(package);
+            var names = zip.Entries.Select(entry => Regex.Replace(entry.FullName, @"Lepton\.Client[\w.]*(?=\.\w+$)", ""));
+            Assert.Superset(new HashSet<string> { "PackageReadme.md", "lib/net11.0/.xml" }, names.ToHashSet());
         }
-
-        var unknown = await Assert.ThrowsAsync<LeptonException>(() => near.GetJobAsync("nothing-of-the-kind"));
-        var same = await Assert.ThrowsAsync<LeptonException>(() => far.GetJobAsync("nothing-of-the-kind"));
-        Assert.Equal((same.Code, same.Message), (unknown.Code, unknown.Message));
     }
 
     /// <summary>A new project with the program of the first page, which speaks to the fleet in that way.</summary>
@@ -115,7 +107,7 @@ public sealed class PackagesTests : IDisposable
         var said = await Run("dotnet", ["run", "--project", folder, "--", .. arguments]);
         foreach (var way in new[] { "silo", "client", "without injection", "over HTTP" })
         {
-            Assert.Contains($"{way}: Succeeded, hello, 0 types of Lepton", said, StringComparison.Ordinal);
+            Assert.Contains($"{way}: Succeeded, hello, 0 types of the server", said, StringComparison.Ordinal);
         }
     }
 

@@ -27,6 +27,7 @@ public sealed class ProjectReferencesTests
         ["Lepton.Linux"] = [],
         ["Lepton.Folders"] = ["Lepton.Linux"],
         ["Lepton.Client.Http"] = [],
+        ["Lepton.Client.Orleans"] = ["Lepton.Client.Http"],
         ["Lepton.Client.Testing"] = ["Lepton.Client.Http"],
         ["Lepton.Server"] = ["Lepton.Client.Http", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs"],
         ["Lepton.Agent"] =
@@ -48,7 +49,7 @@ public sealed class ProjectReferencesTests
         ["Lepton.Regions"] =
         [
             "Lepton.Grains", "Lepton.Hosting", "Lepton.Api", "Lepton.Dashboard", "Lepton.Door", "Lepton.Server",
-            "Lepton.Linux", "Lepton.Identity", "Lepton.Links",
+            "Lepton.Linux", "Lepton.Identity", "Lepton.Links", "Lepton.Client.Orleans",
         ],
         ["Lepton.Silo"] = ["Lepton.Regions"],
         ["Lepton.Local"] = ["Lepton.Regions", "Lepton.Silo", "Lepton.Agent", "Lepton.Sample"],

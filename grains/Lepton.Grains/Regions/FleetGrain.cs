@@ -1,19 +1,16 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
-using Lepton.Model;
 using Orleans;
 using Orleans.Concurrency;
 
 namespace Lepton.Grains.Regions;
 
-/// <summary>Lends the way to all regions that its silo has.</summary>
+/// <summary>Lends the key of its silo.</summary>
 [StatelessWorker, Reentrant]
-public sealed class FleetGrain(IRegionGateway gateway, RegionDirectory directory, IMachineKey? key = null)
-    : Grain, IFleetGrain
+public sealed class FleetGrain(IMachineKey? key = null) : Grain, IFleetGrain
 {
-    public Task<ImmutableArray<RegionEndpoint>> Regions() => Task.FromResult(directory.Regions.ToImmutableArray());
+    public Task<ImmutableArray<RegionEndpoint>> Regions() => throw new NotSupportedException(
+        "This app was built with Lepton.Client.Orleans 0.6.0 or earlier. Rebuild it with version 0.7.0 or later.");
 
     public Task<string?> Key() => Task.FromResult(key?.Token);
-
-    public Task<Reply> Ask(Address to, Message message) => gateway.Ask(to, message, CancellationToken.None);
 }

@@ -33,7 +33,7 @@ internal sealed class OwnerGuard : IStartupFilter
     private static Task Invoke(HttpContext context, RequestDelegate next)
     {
         var request = context.Request;
-        if (request.IsHttps) return next(context);
+        if (request.IsHttps || context.Features.Get<LocalCaller>() is not null) return next(context);
         var followsLink = TakeParameter(request);
         if (followsLink)
         {

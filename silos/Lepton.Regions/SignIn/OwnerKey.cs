@@ -13,11 +13,11 @@ namespace Lepton.Regions.SignIn;
 /// </summary>
 internal sealed class OwnerKey
 {
-    private const string Id = "owner";
+    private const string Id = "owner", ProgramsId = "local";
 
     private readonly ApiKey _record;
 
-    private OwnerKey(RegionId region, string token, TimeProvider time) => _record = new ApiKey
+    private OwnerKey(RegionId region, string token, TimeProvider time) => (OfPrograms, _record) = (Derived(token), new ApiKey
     {
         Id = Id,
         Name = $"owner-of-{region}",
@@ -27,7 +27,10 @@ internal sealed class OwnerKey
         CreatedAt = time.GetUtcNow(),
         CreatedBy = Id,
         ExpiresAt = DateTimeOffset.MaxValue,
-    };
+    });
+
+    /// <summary>The gateway lends it to the owner's programs that have no key. They ask as the region itself.</summary>
+    public string OfPrograms { get; }
 
     /// <summary>Leaves the key where only the user that runs the silo reads it.</summary>
     /// <exception cref="StoreUnavailableException">The folder takes no such file.</exception>
@@ -59,6 +62,12 @@ internal sealed class OwnerKey
             return null;        // a new one takes its place
         }
     }
+
+    private static string Derived(string token) => $"{ApiToken.Prefix}{ProgramsId}_{ApiToken.HashOf(ProgramsId + token)}";
+
+    /// <summary>Null: the key is not <see cref="OfPrograms"/>.</summary>
+    public ApiKey? FindOfPrograms(string token) =>
+        ApiToken.IdOf(token) == ProgramsId && ApiToken.IsOf(token, ApiToken.HashOf(OfPrograms)) ? _record : null;
 
     public static bool Is(ApiKey key) => key.Id == Id;
 

@@ -1,5 +1,6 @@
 using Lepton.Api;
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Hosting;
 using Lepton.Model;
 using Lepton.Server;
@@ -10,12 +11,15 @@ namespace Lepton.Regions.SignIn;
 internal sealed class RegionCallers(
     ClusterLepton server, KeyBook keys, OwnerKey owner, Sessions sessions, RegionSignIn settings, IssuerTokens? issuer = null) : ICallers
 {
+    private static readonly Caller s_program = Caller.Local with { Roles = [AccessRoles.Admin, Caller.Operator] };
+
     public ILepton Server => server;
 
     public string? Issuer => settings.Issuer is { } issuer ? new Uri(issuer.Url).Host : null;
 
     public async ValueTask<ApiCaller> Find(string token, CancellationToken cancel)
     {
+        if (owner.FindOfPrograms(token) is { } own) return new RegionCaller(own, s_program, server.For(s_program));
         var signedIn = owner.Find(token)
             ?? (issuer is not null && IssuerTokens.IsOne(token) ? await issuer.Find(token) : new SignedIn(await keys.Find(token, cancel), token));
         return new RegionCaller(signedIn.Key, signedIn.Caller, server.For(signedIn));

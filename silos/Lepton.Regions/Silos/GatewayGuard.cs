@@ -6,7 +6,6 @@ using Lepton.Api;
 using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Regions.SignIn;
 using Microsoft.AspNetCore.Connections;
@@ -19,14 +18,15 @@ namespace Lepton.Regions.Silos;
 /// that show no key. Whoever shows another key is sent to the REST API.
 /// </summary>
 /// <remarks>
-/// A call does not tell who sent it, so the connection is judged, as long as it is open. Calls that carry a key are judged
-/// by <see cref="CallGuard"/> as well. At the private address everybody needs a key: a program of root may only pass a
+/// A call does not tell who sent it, so the connection is judged, as long as it is open. The API judges each request to
+/// <see cref="ApiGrain"/> as well. At the private address everybody needs a key: a program of root may only pass a
 /// connection on.
 /// </remarks>
-internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfiguration region, RegionGateways gateways)
+internal sealed class GatewayGuard(
+    GrainKeys keys, OwnerKey owner, IAuditLog audit, RegionConfiguration region, RegionGateways gateways)
 {
     private const string NotOwner =
-        $"{LocalCaller.Rule} If it is yours, use the token of the owner's link that it has printed as the key.\n";
+        $"{LocalCaller.Rule} If it is yours, use the token of the owner's link that it has printed as the key.";
 
     private static readonly TimeSpan s_speakWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_judgeEvery = TimeSpan.FromSeconds(1);
@@ -43,8 +43,7 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
         var isOwner = IsOwners(connection) || OwnerLink.Admits(said?[GatewayPass.Show.Length..].Trim());
         if (IsQuestion(said))
         {
-            var answer = isOwner ? $"\n{own.Api(false)}\n\n{own.List(false)}\n" : NotOwner;
-            await Answer(connection, answer, limit.Token);
+            await Answer(connection, isOwner ? own.Answer(null, false) : new(NotOwner, null), limit.Token);
         }
         else if (isOwner)
         {
@@ -64,11 +63,10 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
         {
             // Whoever is refused here never connects, so the audit log would not know of keys that are tried.
             if (verdict is { Why: not null, IsForApi: false }) audit.Add(Note(connection, verdict));
-            var calls = verdict is { Why: null } ? GatewayPass.WantsCalls : "";
-            var more = verdict?.IsForApi == false
-                ? ""
-                : $"{gateways.Api(isPrivate)}\n{calls}\n{gateways.List(isPrivate)}\n";
-            await Answer(connection, $"{verdict?.Why}\n{more}", limit.Token);
+            var answer = verdict is { IsForApi: false }
+                ? new GatewayAnswer(verdict.Why, null)
+                : gateways.Answer(verdict?.Why, isPrivate) with { OwnerKey = needsNone ? owner.OfPrograms : null };
+            await Answer(connection, answer, limit.Token);
             return;
         }
 
@@ -132,9 +130,9 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfig
     private static bool IsQuestion(string? said) => said?.StartsWith(GatewayPass.Ask, StringComparison.Ordinal) == true;
 
     /// <summary>Returns when the other end is closed: what was not sent by then would be lost.</summary>
-    private static async Task Answer(ConnectionContext connection, string text, CancellationToken cancel)
+    private static async Task Answer(ConnectionContext connection, GatewayAnswer answer, CancellationToken cancel)
     {
-        await connection.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
+        await connection.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes(answer.Lines()), cancel);
         var input = connection.Transport.Input;
         while (await input.ReadAsync(cancel) is { IsCompleted: false } read) input.AdvanceTo(read.Buffer.End);
     }

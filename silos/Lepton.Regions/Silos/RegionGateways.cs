@@ -19,10 +19,16 @@ internal sealed class RegionGateways(
     public static Dictionary<string, string> Metadata(RegionConfiguration region) =>
         new() { [Local] = $"{region.Gateway}", [Private] = $"{region.PrivateGateway}" };
 
-    public Uri? Api(bool isPrivate) => region.IsSeatOnly ? null : isPrivate ? region.Public : region.Http;
+    /// <summary>For a program whose key the API takes.</summary>
+    /// <param name="refusal">Why it may not connect to Orleans; null: it may.</param>
+    public GatewayAnswer Answer(string? refusal, bool isPrivate) =>
+        new(refusal, region.IsSeatOnly ? null : isPrivate ? region.Public : region.Http)
+        {
+            OffersGrain = refusal is null, Gateways = List(isPrivate),
+        };
 
     /// <summary>The gateways in the private network, or else those on this machine, separated by commas.</summary>
-    public string List(bool isPrivate)
+    private string List(bool isPrivate)
     {
         if (metadata is null) return "";
         var others =

@@ -1,5 +1,6 @@
 using Lepton.Api;
 using Lepton.Hosting;
+using Lepton.Regions.SignIn;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
@@ -35,6 +36,7 @@ internal static class SiloGuards
             var services = port.ApplicationServices;
             var guard = new Lazy<GatewayGuard>(() => new GatewayGuard(
                 services.GetRequiredService<GrainKeys>(),
+                services.GetRequiredService<OwnerKey>(),
                 services.GetRequiredService<IAuditLog>(),
                 region,
                 services.GetRequiredService<RegionGateways>()));

@@ -21,6 +21,9 @@ internal sealed class LocalCaller
     /// <summary>Shows the token of the owner's link, and may have come through a port with another number.</summary>
     public static LocalCaller WithLink { get; } = new();
 
+    /// <summary>Has come over Orleans, whose gateway has judged the connection. With sign-in too.</summary>
+    public static LocalCaller AtGateway { get; } = new();
+
     public static LocalCaller Stranger { get; } = new();
 
     public static bool IsStranger(HttpContext context) => context.Features.Get<LocalCaller>() == Stranger;

@@ -20,6 +20,7 @@ internal sealed class LoopbackGuard(RequestDelegate next)
 
     private static LeptonException? Refusal(HttpContext context)
     {
+        if (context.Features.Get<LocalCaller>() == LocalCaller.AtGateway) return null;
         var request = context.Request;
         var connection = context.Connection;
         if (!IsLoopback(connection.LocalIpAddress) || !IsLoopback(connection.RemoteIpAddress))

@@ -31,6 +31,9 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
     /// <summary>Is asked before each request, and counts before <see cref="Token"/>.</summary>
     public Func<CancellationToken, ValueTask<string?>>? TokenProvider { private get; set; }
 
+    /// <summary>Whether to send a failed request again. It is told how long the call has taken so far.</summary>
+    public Func<LeptonException, TimeSpan, CancellationToken, Task<bool>>? Recovers { private get; set; }
+
     public ILogger? Log { get; set; }
 
     public HttpClient Http => http;
@@ -55,14 +58,18 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
         Func<HttpRequestMessage, Task<HttpResponseMessage>> send,
         CancellationToken cancel)
     {
-        try
+        var began = time.GetTimestamp();
+        while (true)
         {
-            return await Repeat(server, request, send, cancel);
-        }
-        catch (LeptonException failure) when (Log is not null && ProblemCodes.IsTransient(failure.Code))
-        {
-            Log.Failed(failure.Code, failure.Message);
-            throw;
+            try
+            {
+                return await Repeat(server, request, send, cancel);
+            }
+            catch (LeptonException failure)
+            {
+                if (ProblemCodes.IsTransient(failure.Code)) Log?.Failed(failure.Code, failure.Message);
+                if (Recovers is null || !await Recovers(failure, time.GetElapsedTime(began), cancel)) throw;
+            }
         }
     }
 

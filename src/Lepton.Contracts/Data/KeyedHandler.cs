@@ -24,13 +24,10 @@ public sealed class KeyedHandler : DelegatingHandler
     {
     }
 
-    /// <summary>The key may change before it is refused.</summary>
-    internal bool AsksEachTime { get; init; }
-
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var asked = _key;
-        if (AsksEachTime || asked is not { IsCompletedSuccessfully: true }) _key = asked = _ask(cancellationToken);
+        if (asked is not { IsCompletedSuccessfully: true }) _key = asked = _ask(cancellationToken);
         if (await asked.WaitAsync(cancellationToken) is { } key)
         {
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);

@@ -48,8 +48,6 @@ internal sealed class ServerState
 
     public Lazy<JournalFeed> Journal { get; }
 
-    public IAsyncDisposable Subscription => Journal.Value;
-
     public ConcurrentDictionary<string, string> Disagreements { get; } = new(StringComparer.Ordinal);
 
     private WatchHub NewHub()

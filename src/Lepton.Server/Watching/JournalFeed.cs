@@ -8,7 +8,7 @@ namespace Lepton.Server.Watching;
 /// <summary>The one subscription of a process to the Orleans stream of its region's job events.</summary>
 /// <remarks>A subscription dies with a silo, and nobody is told. Its readers notice that, and renew it.</remarks>
 /// <param name="streams">Null: nothing is delivered, and readers poll.</param>
-internal sealed class JournalFeed(IStreamProvider? streams) : IAsyncDisposable
+internal sealed class JournalFeed(IStreamProvider? streams)
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource<JournalRow> _next = NewWait();
@@ -39,8 +39,6 @@ internal sealed class JournalFeed(IStreamProvider? streams) : IAsyncDisposable
             _missed = number;
         }
     }
-
-    public async ValueTask DisposeAsync() => await Leave(_subscription);
 
     private static TaskCompletionSource<JournalRow> NewWait() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);

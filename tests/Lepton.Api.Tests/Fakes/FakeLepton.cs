@@ -8,7 +8,7 @@ using Lepton.Client.Wire;
 namespace Lepton.Fakes;
 
 /// <summary>A Lepton in memory: what a test puts in is what it answers; what it was asked is kept.</summary>
-public sealed partial class FakeLepton : ILepton
+public sealed partial class FakeLepton : Client.Testing.IRefusesCalls
 {
     public const string Region = "us-east";
 

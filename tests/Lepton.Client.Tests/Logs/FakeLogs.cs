@@ -4,7 +4,7 @@ using Lepton.Client.Wire;
 namespace Lepton.Client.Tests.Logs;
 
 /// <summary>A task's logs as a list of moments: each read sees the next one.</summary>
-internal sealed class FakeLogs : ILeptonTasks
+internal sealed class FakeLogs : Client.Testing.IRefusesCalls
 {
     private readonly Queue<Moment> _moments = new();
     private Moment _now = new("Running", 1, false, "");

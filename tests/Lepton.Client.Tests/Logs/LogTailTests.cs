@@ -55,7 +55,7 @@ public sealed class LogTailTests
     }
 
     /// <summary>A log of 10 MB of which the first three bytes and the end are kept.</summary>
-    private sealed class CutLogs : ILeptonTasks
+    private sealed class CutLogs : Client.Testing.IRefusesCalls
     {
         private const long Length = 10_000_000;
         private static readonly byte[] s_head = "a\nb"u8.ToArray();

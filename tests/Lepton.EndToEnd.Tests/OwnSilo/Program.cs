@@ -50,8 +50,9 @@ static async Task Report(string way, WebApplication app, ILepton lepton)
         .. manifest.WellKnownTypeAliases.Values, .. manifest.Serializers, .. manifest.Copiers,
         .. manifest.Interfaces, .. manifest.InterfaceProxies, .. manifest.InterfaceImplementations,
     ];
-    var leptons = types.Count(type => type.Assembly.FullName!.StartsWith("Lepton.", StringComparison.Ordinal));
-    Console.WriteLine($"{way}: {ended.State}, {reply.Text}, {leptons} types of Lepton");
+    var leptons = types.Select(type => type.Assembly.GetName().Name!)
+        .Count(name => name.StartsWith("Lepton.", StringComparison.Ordinal) && name != "Lepton.Client.Orleans");
+    Console.WriteLine($"{way}: {ended.State}, {reply.Text}, {leptons} types of the server");
 }
 
 namespace Shop

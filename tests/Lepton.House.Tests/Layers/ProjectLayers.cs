@@ -37,10 +37,10 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
         ["Lepton.Server"] = new(
             [
                 "Metrics", "Environments", "Costs", "Callers", Others, "Holdings", "Watching", "Lists", "Memory",
-                "Serving", "Services", "Schedules", "Inputs", "Pools", "Settings", "Connecting", "Topics",
+                "Serving", "Services", "Schedules", "Inputs", "Pools", "Settings", "Topics",
             ],
             [
-                "*.cs -> Connecting", "*.cs -> Inputs", "*.cs -> Pools", "*.cs -> Serving", "*.cs -> Topics",
+                "*.cs -> Inputs", "*.cs -> Pools", "*.cs -> Serving", "*.cs -> Topics",
                 "Callers -> *.cs", "Holdings -> Serving", "Holdings -> Topics", "Schedules -> Topics",
                 "Serving -> Inputs", "Serving -> Schedules", "Serving -> Services", "Serving -> Topics",
             ]),

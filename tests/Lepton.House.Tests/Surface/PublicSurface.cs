@@ -4,7 +4,6 @@ namespace Lepton.House.Tests.Surface;
 
 /// <summary>
 /// What a program can name of an assembly, as text: a line for each public type, and indented below it a line for each thing that can be used of it.
-/// Types that moved on to another assembly count as long as they are forwarded there.
 /// </summary>
 internal static class PublicSurface
 {
@@ -15,14 +14,11 @@ internal static class PublicSurface
 
     /// <summary>Each type with its lines, in the order of their names.</summary>
     public static IEnumerable<(string Type, string[] Members)> Of(Assembly assembly) =>
-        from type in assembly.GetExportedTypes().Concat(assembly.GetForwardedTypes()).Distinct()
+        from type in assembly.GetExportedTypes()
         where type.Namespace is { } space && !space.StartsWith("OrleansCodeGen", StringComparison.Ordinal)
         let name = $"{Kind(type)} {Name(type)}"
         orderby name.Split(' ')[^1], name
         select (name, MembersOf(type).Distinct().Order(StringComparer.Ordinal).ToArray());
-
-    /// <summary>Members that whoever implements the type has to write.</summary>
-    public static IEnumerable<string> Demands(string[] members) => members.Where(m => m.StartsWith("abstract ", StringComparison.Ordinal));
 
     private static IEnumerable<string> MembersOf(Type type)
     {
@@ -33,7 +29,7 @@ internal static class PublicSurface
             .Concat(type.GetConstructors(Declared).Where(c => !c.IsStatic && IsSeen(c)).Select(c => $"new({Parameters(c)})"))
             .Concat(type.GetFields(Declared).Where(IsSeen).Select(f => $"{(f.IsStatic ? "static " : "")}{Name(f.FieldType)} {f.Name}"))
             .Concat(RoutesAndCodes(type))
-            .Concat(type.GetMethods(Declared).Where(m => IsSeen(m) && !IsOfEveryRecord(m)).Select(Line));
+            .Concat(type.GetMethods(Declared).Concat(type.BaseType == typeof(Client.LeptonClient) ? type.BaseType.GetMethods(Declared) : []).Where(m => IsSeen(m) && !IsOfEveryRecord(m)).Select(Line));
     }
 
     /// <summary>The values of routes and error codes count too, because other programs send and compare them.</summary>
@@ -46,7 +42,7 @@ internal static class PublicSurface
 
     private static string Line(MethodInfo method)
     {
-        var how = method.IsStatic ? "static " : method.IsAbstract ? "abstract " : "";
+        var how = method.IsStatic ? "static " : "";
         if (method.IsSpecialName && method.GetParameters().Length == 0 && method.Name.StartsWith("get_", StringComparison.Ordinal))
         {
             return $"{how}get {Name(method.ReturnType)} {method.Name[4..]}";

@@ -5,7 +5,7 @@ using Lepton.Contracts;
 namespace Lepton.Server.Tests.Cluster;
 
 /// <summary>Another region's API, for its lists.</summary>
-internal sealed class Peer(params JobItem[] jobs) : ILepton
+internal sealed class Peer(params JobItem[] jobs) : Client.Testing.IRefusesCalls
 {
     public bool Down { get; set; }
 

@@ -22,6 +22,7 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
     {
         [typeof(IAccessGrain)] = grains => grains.GetGrain<IAccessGrain>(SignedInFleet.East).Ask(new AskKeys(0)),
         [typeof(IActivityGrain)] = grains => grains.GetGrain<IActivityGrain>(0).Of([]),
+        [typeof(IApiGrain)] = grains => grains.GetGrain<IApiGrain>(0).Send(new("GET", "/api/v1/version", [], [])),
         [typeof(IAuditGrain)] = grains => grains.GetGrain<IAuditGrain>(0).List(new AuditQuery()),
         [typeof(IBusyNode)] = grains => Node(grains).AsReference<IBusyNode>().Activity(),
         [typeof(IClusterNews)] = grains =>
@@ -89,31 +90,42 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
 
     /// <summary>Also on a connection that an admin's key has opened.</summary>
     [Theory]
-    [MemberData(nameof(Interfaces))]
-    public async Task Judges_the_key_that_a_call_carries(string name)
+    [InlineData("/api/v1/keys", AccessRoles.Admin, 200)]
+    [InlineData("/api/v1/keys", AccessRoles.Submitter, 403)]
+    [InlineData("/api/v1/keys", null, 401)]
+    [InlineData("/api/v1/../../data/artifacts", AccessRoles.Admin, 404)]
+    public async Task The_grain_of_the_API_judges_each_request_by_its_key(string target, string? role, int status)
     {
         Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
-        var call = s_calls.Single(known => known.Key.Name == name).Value;
-        Assert.Null(await clients.Admin.Silence(call, clients.AdminKey));
-        foreach (var (key, why) in clients.RefusedKeys)
-        {
-            var refused = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => clients.Admin.Silence(call, key));
-            Assert.Contains(why, refused.Message, StringComparison.Ordinal);
-        }
+        KeyValuePair<string, string>[] headers =
+            role is null ? [] : [new("Authorization", $"Bearer {(await fleet.Key(role)).Token}")];
+        ApiAnswer? answer = null;
+
+        await clients.Admin.Silence(
+            async grains => answer = await grains.GetGrain<IApiGrain>(0).Send(new("GET", target, headers, [])));
+
+        Assert.Equal(status, answer?.Status);
     }
 
-    [Theory]
-    [InlineData(true, AccessRoles.Admin)]
-    [InlineData(false, "")]
-    public async Task Notes_a_change_that_a_program_asks_of_a_machine_itself(bool carriesKey, string role)
+    [Fact]
+    public async Task An_app_with_the_package_of_an_earlier_release_is_told_to_rebuild()
     {
         Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
-        var job = new JobId(s_east, new string(carriesKey ? '1' : '2', 26));
+        var refused = await Assert.ThrowsAsync<NotSupportedException>(
+            () => clients.Admin.Silence(grains => grains.GetGrain<IFleetGrain>(0).Regions()));
+        Assert.Contains("Rebuild it", refused.Message, StringComparison.Ordinal);
+    }
 
-        var noted = await CancelAndReadAudit(job, carriesKey ? clients.AdminKey : null);
+    [Fact]
+    public async Task Notes_a_change_that_a_program_asks_of_a_machine_itself()
+    {
+        Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
+        var job = new JobId(s_east, new string('2', 26));
+
+        var noted = await CancelAndReadAudit(job);
 
         var note = Assert.Single(noted, entry => entry.Target == $"{job}");
-        Assert.Equal((nameof(CancelJob), 404, role), (note.Call, note.Status, note.Role ?? ""));
+        Assert.Equal((nameof(CancelJob), 404), (note.Call, note.Status));
     }
 
     [Fact]
@@ -127,16 +139,16 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
             Assert.Equal(404, answer.Status);
         }
 
-        var noted = await CancelAndReadAudit(last, null);
+        var noted = await CancelAndReadAudit(last);
 
         Assert.DoesNotContain(noted, entry => entry.Target == $"{passed}" || entry.Call == nameof(RegionBeat));
     }
 
     /// <summary>The newest entries, once this call is among them.</summary>
-    private async Task<IReadOnlyList<AuditEntry>> CancelAndReadAudit(JobId job, string? key)
+    private async Task<IReadOnlyList<AuditEntry>> CancelAndReadAudit(JobId job)
     {
         var cancel = new CancelJob(job, "enough", false);
-        Assert.Null(await clients.Admin.Silence(grains => grains.GetGrain<IJobGrain>($"{job}").Ask(cancel), key));
+        Assert.Null(await clients.Admin.Silence(grains => grains.GetGrain<IJobGrain>($"{job}").Ask(cancel)));
         var (admin, filter) = (fleet.As(clients.AdminKey), new AuditFilter { Region = SignedInFleet.East });
         IReadOnlyList<AuditEntry> noted = [];
         await SignedInFleet.Eventually(
@@ -148,7 +160,7 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
     private static IEnumerable<Type> Found() => typeof(IMachineGrain).Assembly.GetTypes()
         .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IAddressable)))
         .Where(type => !type.IsAssignableTo(typeof(IGrainObserver)))
-        .Append(typeof(IManagementGrain))
+        .Concat([typeof(IManagementGrain), typeof(IApiGrain)])
         .OrderBy(type => type.Name, StringComparer.Ordinal);
 
     private static IRegionGrain Region(IGrainFactory grains) => grains.GetGrain<IRegionGrain>(SignedInFleet.East);

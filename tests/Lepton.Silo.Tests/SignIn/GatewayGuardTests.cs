@@ -5,6 +5,7 @@ using System.Text;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Linux;
+using Lepton.Tests.Shared;
 
 namespace Lepton.Silo.Tests.SignIn;
 
@@ -47,6 +48,7 @@ public sealed class GatewayGuardTests(SignedInFleet fleet)
         })
         {
             var answer = await AsNobody($"printf 'lepton-may %s\\n' '{key}' >&3; head -n 1 <&3", Gateway);
+            Assert.Equal("0", await AsNobody($"printf 'lepton-may %s\\n' '{key}' >&3; head -n 5 <&3 | grep -c lep_local; true", Gateway));
             if (says.Length == 0) Assert.Empty(answer);
             else Assert.Contains(says, answer, StringComparison.Ordinal);
             var shown = key.Length == 0 ? "" : $"printf 'lepton-key %s\\n' '{key}' >&3; ";
@@ -54,19 +56,22 @@ public sealed class GatewayGuardTests(SignedInFleet fleet)
         }
     }
 
-    /// <summary>Earlier clients read the first line only.</summary>
     [Fact]
     public async Task Says_where_the_api_takes_a_good_key()
     {
         var api = $"{fleet.Server(SignedInFleet.East)}\n";
-        Assert.Equal(("", $"{api}calls\n\n"), await Said((await fleet.Key("admin")).Token));
+        Assert.Equal(("", $"{api}api\n\n\n"), await Said((await fleet.Key("admin")).Token));
         var (why, there) = await Said((await fleet.Key("submitter", "vision")).Token);
         Assert.StartsWith("This needs the role admin", why, StringComparison.Ordinal);
-        Assert.Equal($"{api}\n\n", there);
+        Assert.Equal($"{api}\n\n\n", there);
         (why, there) = await Said("lep_forged_0000");
         Assert.Contains("is not known here", why, StringComparison.Ordinal);
-        Assert.Empty(there);
-        Assert.Equal(("", $"{api}\n\n"), await Said(""));      // the region's user runs this program
+        Assert.Empty(there.Trim());
+        (why, there) = await Said("");      // the region's user runs this program
+        Assert.Equal(("", $"{api}api\n\n"), (why, there[..there.IndexOf("lep_local_", StringComparison.Ordinal)]));
+        var lent = await fleet.As(there.Split('\n')[3]).WhoAmIAsync();
+        Assert.Equal(("local", AccessRoles.Admin), (lent.Name, lent.Role));
+        Assert.Equal(401, (await fleet.Ask(HttpMethod.Get, "/api/v1/me", "lep_local_0000")).Status);
 
         async Task<(string? Why, string There)> Said(string key)
         {
@@ -139,25 +144,8 @@ public sealed class GatewayGuardTests(SignedInFleet fleet)
         Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can start a program as another user.");
 
     /// <summary>What an Orleans client of this region says first, as printf writes it.</summary>
-    private static async Task<string> HelloOfOrleans()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using var client = new OrleansLepton(SignedInFleet.East, listener.LocalEndpoint.ToString()!);
-        using var stop = new CancellationTokenSource();
-        var asked = client.GetRegionAsync(SignedInFleet.East, stop.Token);
-        var (bytes, count) = (new byte[4096], 0);
-        while (count == 0 || bytes.AsSpan().StartsWith("lepton-"u8))        // it first asks for the other gateways
-        {
-            using var accepted = await listener.AcceptSocketAsync();
-            count = await accepted.ReceiveAsync(bytes);
-        }
-
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<Exception>(() => asked);
-        Assert.Equal(BitConverter.ToInt32(bytes), count - 4);
-        return string.Concat(bytes.Take(count).Select(b => $"\\x{b:x2}"));
-    }
+    private static async Task<string> HelloOfOrleans() =>
+        string.Concat((await OrleansHello.Of(SignedInFleet.East)).Select(b => $"\\x{b:x2}"));
 
     private static Task<string> AsNobody(string script, int port) => Run("setpriv", AsUserNobody(script, port));
 

@@ -140,7 +140,6 @@ public sealed class GatewayKeysTests(SignedInFleet fleet)
         Assert.Contains("was revoked at", refused.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>It speaks to grains, and asks in its holder's name all the same.</summary>
     [Fact]
     public async Task An_admin_is_known_by_name()
     {
@@ -159,19 +158,22 @@ public sealed class GatewayKeysTests(SignedInFleet fleet)
         IReadOnlyList<AuditEntry> noted = [];
         await SignedInFleet.Eventually(
             "a note of it", async () => (noted = (await admin.ListAuditAsync(filter)).Items).Count > 0);
-        var note = Assert.Single(noted);      // the key does not go on with what the grains do for it
-        Assert.Equal((job, "Done", 200, "platform"), (note.Target, note.Outcome, note.Status, note.Team));
+        var note = Assert.Single(noted);
+        Assert.Equal(($"/api/v1/jobs/{job}", "Done", "platform"), (note.Target, note.Outcome, note.Team));
 
         Assert.Contains((await admin.ListKeysAsync()).Items, key => key.Id == made.Key.Id);
     }
 
+    /// <summary>The owner's program has no key, and that which the gateway lends is new at each start.</summary>
     [Fact]
     public async Task A_region_that_restarts_is_found_again()
     {
         var key = (await fleet.Key(AccessRoles.Submitter, "vision")).Token;
         var gateway = fleet.Gateway(SignedInFleet.West).ToString();
         await using var program = new OrleansLepton(SignedInFleet.West, gateway, key);
+        await using var owners = new OrleansLepton(SignedInFleet.West, gateway);
         Assert.Equal("vision", (await program.WhoAmIAsync()).Team);
+        Assert.Equal(AccessRoles.Admin, (await owners.WhoAmIAsync()).Role);
         await fleet.Stop(SignedInFleet.West);
         var (since, asked) = (Stopwatch.StartNew(), program.WhoAmIAsync());
         var ended = asked.ContinueWith(_ => since.Elapsed, TaskScheduler.Default);
@@ -180,6 +182,7 @@ public sealed class GatewayKeysTests(SignedInFleet fleet)
         // A call waits ten seconds for its region. On a machine where the start takes longer, the next one finds it.
         if (await ended >= TimeSpan.FromSeconds(10) && asked.IsFaulted) asked = program.WhoAmIAsync();
         Assert.Equal("vision", (await asked).Team);
+        Assert.Equal(AccessRoles.Admin, (await owners.WhoAmIAsync()).Role);
     }
 
     /// <summary>Everything by which a program reaches a job or something of it.</summary>

@@ -1,5 +1,4 @@
 using Lepton.Client.Wire;
-using Lepton.Contracts;
 using Lepton.Linux;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -20,9 +19,6 @@ public sealed class GrainClients(SignedInFleet fleet) : IAsyncLifetime
 
     internal string AdminKey { get; private set; } = "";
 
-    /// <summary>Keys that open no grains, and what is said of each.</summary>
-    internal IReadOnlyList<(string Key, string Why)> RefusedKeys { get; private set; } = [];
-
     internal IReadOnlyList<GrainClient> Refused => _refused;
 
     public async ValueTask InitializeAsync()
@@ -33,14 +29,6 @@ public sealed class GrainClients(SignedInFleet fleet) : IAsyncLifetime
         AdminKey = admin;
         Admin = await GrainClient.Start(
             "an admin's key", new OtherUsersDoor(gateway, number++, admin), TimeSpan.FromMinutes(2));
-        var revoked = await fleet.Key(AccessRoles.Admin);
-        await fleet.As(fleet.OwnerKey(SignedInFleet.East)).RevokeKeyAsync(revoked.Key.Id);
-        RefusedKeys =
-        [
-            ("lep_forged_0000", "is not known here"),
-            (revoked.Token, "was revoked at"),
-            ((await fleet.Key(AccessRoles.Operator)).Token, "needs the role admin"),
-        ];
         foreach (var (name, key) in new[]
         {
             ("no key", null),
@@ -96,12 +84,10 @@ internal sealed class GrainClient : IAsyncDisposable
     public Task ShowFromNowOn(string? key) => _door.ShowFromNowOn(key);
 
     /// <summary>Null: the grain has answered, if only with an error of its own. Else: why it has not.</summary>
-    /// <param name="carried">The key that the call carries; null: none.</param>
-    public async Task<string?> Silence(Func<IGrainFactory, Task> call, string? carried = null)
+    public async Task<string?> Silence(Func<IGrainFactory, Task> call)
     {
         try
         {
-            if (carried is not null) RequestContext.Set(GatewayPass.Carried, carried);
             await call(_host.Services.GetRequiredService<IGrainFactory>());
             return null;
         }

@@ -1,8 +1,7 @@
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Model;
 using Lepton.Server;
-using Lepton.Server.Watching;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests.SignIn;
 
@@ -49,9 +48,8 @@ public sealed class JobEventTests(SignedInFleet fleet) : IClassFixture<SignedInF
     public async Task An_Orleans_client_gets_new_events_by_the_stream()
     {
         var key = (await fleet.Key(AccessRoles.Admin)).Token;
-        await using var connection =
-            await RegionConnection.Open(new RegionId(East), $"{fleet.Gateway(East)}", key, null, null, _limit.Token);
-        var lepton = (ClusterLepton)connection.Lepton;
+        await using var lepton = new OrleansLepton(East, $"{fleet.Gateway(East)}", key);
+        var server = fleet.Services(East).GetRequiredService<ClusterLepton>();
         var cursor = (await lepton.ReadJobEventsAsync(new JobEventQuery())).Cursor;
 
         // The subscription may stand only after the first event.
@@ -61,7 +59,7 @@ public sealed class JobEventTests(SignedInFleet fleet) : IClassFixture<SignedInF
             var job = await Submit(lepton, East);
             var page = await reading;
             cursor = page.Cursor;
-            return page.Items.Any(one => one.Job == job) && $"{((JournalFeed)lepton.Journal).Delivered}" == cursor;
+            return page.Items.Any(one => one.Job == job) && $"{server.LastStreamed}" == cursor;
         });
     }
 

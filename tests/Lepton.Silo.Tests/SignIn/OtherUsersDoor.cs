@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using Lepton.Contracts;
 
 namespace Lepton.Silo.Tests.SignIn;
 

@@ -3,10 +3,9 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Lepton.Client;
+using Lepton.Client.Connecting;
 using Lepton.Client.Wire;
-using Lepton.Contracts;
 using Lepton.Identity;
-using Lepton.Model;
 using Lepton.Regions;
 using Lepton.Tests.Shared;
 using Microsoft.Extensions.DependencyInjection;
@@ -48,7 +47,7 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
         var key = await fleet.Key(AccessRoles.Admin);
         await using var program = fleet.Program(key.Token);
         var job = (await program.SubmitAsync(Spec("near"), new SubmitOptions($"us-east/{Guid.NewGuid()}"), Cancel)).Job;
-        await Audited(nameof(SubmitJob), entry => entry.Who == key.Key.Name);
+        await Audited("SubmitTask", entry => entry.Who == key.Key.Name && entry.From == "");     // HTTP has an address
         Assert.NotNull(await program.ApplySettingsAsync("region: us-east", dryRun: true, Cancel));
 
         await fleet.Owner.RevokeKeyAsync(key.Key.Id, Cancel);
@@ -138,7 +137,7 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
     public async Task No_region_passes_for_another_by_the_host_of_its_address()
     {
         var (name, hour) = (new MachineName(MachineRole.Region, "other"), TimeSpan.FromHours(1));
-        var east = new GatewayTls(new RegionId("us-east"), []);
+        var east = new GatewayTls("us-east", []);
         using var own = new OwnKey();
         using var authority = Authority.Make("authority", DateTimeOffset.UtcNow);
         using var twoNames = authority.Sign(own.Request(), name, [east.HostName], DateTimeOffset.UtcNow, hour);
@@ -178,9 +177,9 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
         using var answer = new StreamReader(tls);
         Assert.StartsWith("Callers sign in here", await answer.ReadLineAsync(Cancel), StringComparison.Ordinal);
         var key = (await fleet.Key(AccessRoles.Admin)).Token;
-        Assert.False((await GatewayPass.AskFor(at, key, Cancel)).WantsCalls);
+        Assert.False((await GatewayPass.AskFor(at, key, null, null, Cancel)).OffersGrain);
         await SignedInFleet.Eventually(
-            "the same on loopback", async () => (await GatewayPass.AskFor(region.Gateway, key, Cancel)).WantsCalls);
+            "the same on loopback", async () => (await GatewayPass.AskFor(region.Gateway, key, null, null, Cancel)).OffersGrain);
     }
 
     [Fact]

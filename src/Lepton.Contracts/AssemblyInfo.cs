@@ -1,4 +1,0 @@
-using Lepton.Model;
-using Orleans.Serialization.Configuration;
-
-[assembly: TypeManifestProvider(typeof(ManifestFilter<OrleansCodeGen.LeptonContracts.Metadata_LeptonContracts>))]
