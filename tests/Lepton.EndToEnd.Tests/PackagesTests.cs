@@ -74,7 +74,7 @@ public sealed class PackagesTests : IDisposable
         foreach (var package in packages)
         {
             await using var zip = await System.IO.Compression.ZipFile.OpenReadAsync(package);
-            var names = zip.Entries.Select(entry => Regex.Replace(entry.FullName, @"Lepton\.Client[\w.]*(?=\.\w+$)", ""));
+            var names = zip.Entries.Select(one => Regex.Replace(one.FullName, @"Lepton\.Client[\w.]*(?=\.\w+$)", ""));
             Assert.Superset(new HashSet<string> { "PackageReadme.md", "lib/net11.0/.xml" }, names.ToHashSet());
         }
     }
