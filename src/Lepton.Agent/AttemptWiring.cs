@@ -87,6 +87,7 @@ internal static class AttemptWiring
         var (saves, restore, writes, checkpoints, shared, separate, paths, resume) =
             parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
         var workingFiles = new WorkingFiles(assignment, folder, parts.Held, staging);
+        var devices = new GrantedDevices(assignment, folder, parts.Devices, parts.MpsGrace);
 
         // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
         // task's team could replace a file that another hook writes.
@@ -104,6 +105,8 @@ internal static class AttemptWiring
             {
                 HasApptainer = parts.Apptainer is not null,
             },
+            assignment.Devices.IsDefaultOrEmpty ? null : new ShareHook(assignment, folder, parts.Devices),
+            assignment.Devices.IsDefaultOrEmpty ? null : new GpuUseHook(assignment, folder, () => devices.Used),
             task.Map is { } map && !assignment.Run.IsSetupOnly
                 ? new MapWorker(
                     map, assignment, folder, maps, data,
@@ -144,7 +147,7 @@ internal static class AttemptWiring
             preparation,
             monitor,
             log,
-            new GrantedDevices(assignment, folder, parts.Devices, parts.MpsGrace),
+            devices,
             checkpoints,
             new Outputs(assignment, folder, copies, new(assignment, folder, staging), node),
             copies,

@@ -8,6 +8,7 @@ using Lepton.Agent.Metrics;
 using Lepton.Agent.Processes;
 using Lepton.Cuda;
 using Lepton.Cuda.Contexts;
+using Lepton.Cuda.Nvml;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -70,6 +71,12 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     public BusOrder BusOrder => _settings.ShowsUuids ? BusOrder.Unknown
         : _hasTrouble ? _busOrder with { IsComplete = false }
         : _busOrder;
+
+    public IReadOnlyList<string> LibraryFolders => _picture.CudaUuids.Any() && NvmlLibrary.Loaded is { } nvml
+        ? DriverFolders.Of(
+            [_settings.CudaLibrary ?? ContextCheck.Library, nvml],
+            Environment.GetEnvironmentVariable(DriverFolders.Variable))
+        : [];
 
     public ComputeChecks Checks { get; }
 
@@ -149,6 +156,9 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
                 + $"{without.Device.Uuid} on this machine. Start one and name it with --mps.");
         return DeviceVariables.Make(devices, _picture.Declared.Values.SelectMany(device => device.Variables.Keys));
     }
+
+    public decimal? ShareLimit(Assignment assignment) =>
+        Granted(assignment, static uuid => new Device(uuid, DeviceKind.Gpu, "unknown", 0, true)).Min(ShareHook.LimitOf);
 
     public ContainerDevices ForContainer(Assignment assignment)
     {

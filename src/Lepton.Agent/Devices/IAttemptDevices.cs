@@ -15,6 +15,12 @@ internal interface IAttemptDevices
     /// <summary>The GPUs that tasks may be shown by index.</summary>
     BusOrder BusOrder => BusOrder.Unknown;
 
+    /// <summary>The folders of the driver's libraries that a process does not search by itself.</summary>
+    IReadOnlyList<string> LibraryFolders => [];
+
+    /// <inheritdoc cref="ShareHook.LimitOf"/>
+    decimal? ShareLimit(Assignment assignment) => null;
+
     /// <summary>What a task is told of its devices; also of none.</summary>
     /// <exception cref="PreparationException">A granted device is not one of this machine.</exception>
     IReadOnlyDictionary<string, string> Variables(Assignment assignment);

@@ -2,6 +2,7 @@ using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Containers.Apptainer;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Maps;
@@ -74,6 +75,7 @@ internal sealed class Preparation(
             assignment, node, folder, restore, devices.Variables(assignment), Expand, input, limits,
             seesAllGpus: Images is not null);
         volumes.AddTo(variables, run.Template);
+        if (!IsContained) DriverFolders.AddTo(variables, devices.LibraryFolders);
 
         var draft = new WorkloadDraft(command, variables, input, reserved.User)
         {

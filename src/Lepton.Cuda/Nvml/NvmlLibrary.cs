@@ -31,6 +31,9 @@ internal static class NvmlLibrary
     private static readonly Lock Gate = new();
     private static nint s_library;
 
+    /// <summary>The name or path by which it was loaded; null: it was not.</summary>
+    public static string? Loaded { get; private set; }
+
     public static IEnumerable<string> Candidates(string? configured) =>
         configured is not null ? [configured] : [Name, .. Folders.Select(folder => Path.Combine(folder, Name))];
 
@@ -55,7 +58,7 @@ internal static class NvmlLibrary
                 if (s_library == handle) return null;
                 if (s_library != 0)
                     return new(ProbeFailure.LibraryUnusable, null, where, $"{path} is not the library that this process is bound to. One process speaks with one driver.");
-                s_library = handle;
+                (s_library, Loaded) = (handle, path);
                 NativeLibrary.SetDllImportResolver(typeof(NvmlLibrary).Assembly, (name, _, _) => name == Name ? s_library : 0);
                 return null;
             }
