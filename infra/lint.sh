@@ -53,12 +53,12 @@ while IFS= read -r file; do
   esac
 done < <(files | sort -u | grep -vxFf "$tools/older-files.txt")
 
-# ruff reads all Python, and mypy the source of the SDK and the script that draws the charts.
+# ruff reads all Python, and mypy the source of the SDK, the script that draws the charts, and the GPU tier.
 lint_python() {
   local folder file typed=()
   folder=$(python_tools) || { skip "ruff and mypy could not be installed."; return; }
   "$folder/bin/ruff" check -q --no-cache --config "$tools/ruff.toml" --output-format concise -- "$@" >&2 || failed=1
-  for file in "$@"; do [[ $file != src/* && $file != infra/charts.py ]] || typed+=("$file"); done
+  for file in "$@"; do [[ ! $file =~ ^(src/|infra/charts.py|tests/gpu/) ]] || typed+=("$file"); done
   [ ${#typed[@]} != 0 ] || return
   flock "$folder/mypy.lock" "$folder/bin/mypy" --config-file "$tools/mypy.ini" --cache-dir "$folder/mypy-cache" \
     --no-error-summary -- "${typed[@]}" >&2 || failed=1

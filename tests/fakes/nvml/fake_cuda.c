@@ -26,14 +26,15 @@ static int initialised, faulted, mib;
 
 static int does(const char *what) { const char *v = getenv("FAKE_CUDA"); return v && !strcmp(v, what); }
 
-/* Place of a UUID in the fake driver's file; -1: not there. */
+/* Place of a UUID or an index in the fake driver's file; -1: not there. */
 static int place(const char *uuid) {
     const char *path = getenv("FAKE_NVML_CONFIG");
     FILE *f = path ? fopen(path, "r") : NULL;
     char line[512], value[400];
-    int gpu = -1, found = -1;
+    int gpu = -1, found = -1, is_index = *uuid >= '0' && *uuid <= '9';
     while (f && fgets(line, sizeof line, f)) {
-        if (sscanf(line, " [gpu%d]", &gpu) == 1) snprintf(value, sizeof value, DEFAULT_UUID, gpu);
+        if (sscanf(line, " [gpu%d]", &gpu) == 1) snprintf(value, sizeof value, is_index ? "%d" : DEFAULT_UUID, gpu);
+        else if (is_index) continue;
         else if (sscanf(line, " uuid = %399s", value) == 1) found = found == gpu ? -1 : found;
         else if (sscanf(line, " mig = %399[^,]", value) != 1) continue;
         if (!strcmp(value, uuid)) found = gpu;
