@@ -36,7 +36,7 @@ internal sealed class SetupResolver(RegionId self, Func<ArtifactRef, Cancellatio
         if (openContent is null)
         {
             throw LeptonException.Of(
-                ProblemCodes.InvalidSpec, "setup: this client reads no files.", "Submit the job over the REST API.");
+                ProblemCodes.InvalidSpec, "setup: this server stores no files.", "Submit the job to a silo.");
         }
 
         var sha256 = DataUri.Parse(files.Uri).Sha256!;

@@ -103,7 +103,7 @@ internal sealed class InputPinning(
     private async Task<ImmutableArray<FoundInput>> Ask(
         RegionId region, TenantId team, PinRequest request, CancellationToken cancel)
     {
-        if (pin is null) throw Refusal("this client reads no stores.", "Submit the job over the REST API.");
+        if (pin is null) throw Refusal("this server reads no stores.", "Submit the job to a silo.");
         try
         {
             var answer = await pin(directory.EndpointOf(region), team, request, cancel);

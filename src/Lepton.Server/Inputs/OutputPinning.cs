@@ -62,7 +62,7 @@ internal sealed class OutputPinning(
 
     private async Task<PinnedOutputs> Find(TenantId team, OutputUri uri, CancellationToken cancel)
     {
-        if (open is null) throw InputPinning.Refusal("this client reads no outputs.", "Submit over the REST API.");
+        if (open is null) throw InputPinning.Refusal("this server stores no outputs.", "Submit the job to a silo.");
         var (task, job) = await finder.Find(uri.Task, takesGang: true, cancel);
         if (job.Spec.Tenant != team)
         {

@@ -135,20 +135,7 @@ internal sealed class JobEventTopic(
     private Task<JournalPage> Read(JournalQuery query, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        return ownGrains.Read(grains => Journal(grains).Read(query)).WaitAsync(cancel);
-    }
-
-    private IJournalGrain Journal(IGrainFactory grains)
-    {
-        try
-        {
-            return grains.GetGrain<IJournalGrain>(0);
-        }
-        catch (ArgumentException unknown)
-        {
-            throw LeptonException.Of(
-                ProblemCodes.NotFound, $"Region {Self} has no events of jobs.", "Upgrade its silos.", inner: unknown);
-        }
+        return ownGrains.Read(grains => grains.GetGrain<IJournalGrain>(0).Read(query)).WaitAsync(cancel);
     }
 
     private JobEvent ShownHere(JobEvent one) => one with { Message = one.Residency.Shown(directory.Self, one.Message) };

@@ -12,7 +12,8 @@ namespace Lepton.House.Tests.Surface;
 public sealed class ReleasedSurfaceTests
 {
     /// <summary>The client packages. Nothing else is for programs to reference.</summary>
-    public static TheoryData<string> Libraries() => ["Lepton.Client.Http", "Lepton.Client.Orleans"];
+    public static TheoryData<string> Libraries() =>
+        ["Lepton.Client.Http", "Lepton.Client.Orleans", "Lepton.Client.Testing"];
 
     [Theory]
     [MemberData(nameof(Libraries))]
