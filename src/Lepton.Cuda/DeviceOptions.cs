@@ -32,9 +32,6 @@ public sealed record DeviceOptions
     /// <summary>Every error in these options, with what to do.</summary>
     public IEnumerable<string> Errors()
     {
-        if (Kind == ProbeKind.ManagedCuda)
-            yield return "ManagedCuda reports devices only, and neither health nor processes, which an agent needs. "
-                + "Its probe is opened by itself, from Lepton.Cuda.Managed. Set the kind to Nvml.";
         if (Kind == ProbeKind.Emulated && Emulated.IsDefaultOrEmpty)
             yield return "Emulated devices are asked for, and none is listed. List at least one.";
         if (Kind != ProbeKind.Emulated && !Emulated.IsDefaultOrEmpty)

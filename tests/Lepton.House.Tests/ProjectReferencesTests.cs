@@ -14,7 +14,6 @@ public sealed class ProjectReferencesTests
         ["Lepton.Specs"] = ["Lepton.Model"],
         ["Lepton.Contracts"] = ["Lepton.Model"],
         ["Lepton.Cuda"] = ["Lepton.Model"],
-        ["Lepton.Cuda.Managed"] = ["Lepton.Cuda"],
         ["Lepton.Cloud"] = ["Lepton.Model"],
         ["Lepton.Hosting"] =
         [
@@ -58,7 +57,7 @@ public sealed class ProjectReferencesTests
     private static readonly string[] OrleansFree =
     [
         "Lepton.Client.Http", "Lepton.Optimising", "Lepton.Scheduling", "Lepton.Simulation", "Lepton.Specs",
-        "Lepton.Cuda", "Lepton.Cuda.Managed", "Lepton.Linux", "Lepton.Identity", "Lepton.Links", "Lepton.Door",
+        "Lepton.Cuda", "Lepton.Linux", "Lepton.Identity", "Lepton.Links", "Lepton.Door",
         "Lepton.Folders", "Lepton.Api", "Lepton.Dashboard", "Lepton.Cli", "Lepton.Sample", "Lepton.Cloud",
     ];
 
@@ -91,18 +90,19 @@ public sealed class ProjectReferencesTests
             XDocument.Load(File(project)).Descendants("PackageReference"),
             reference => Assert.Null(reference.Attribute("Version")));
 
-    /// <summary>Only the compute check and the adapter use ManagedCuda, which has a licence of its own.</summary>
+    /// <summary>ManagedCuda has a licence of its own.</summary>
     [Fact]
-    public void Has_the_adapter_over_ManagedCuda_only_on_request()
-    {
-        const string adapter = "Lepton.Cuda.Managed";
-        var reference = XDocument.Load(File(adapter)).Descendants("PackageReference").Single(r => r.Attribute("Include")!.Value.StartsWith("ManagedCuda", StringComparison.Ordinal));
-        Assert.Equal("'$(UseManagedCuda)' == 'true'", reference.Parent!.Attribute("Condition")?.Value);
-        Assert.DoesNotContain($"{adapter}.csproj", System.IO.File.ReadAllText(Path.Combine(House.Root, "Lepton.Orleans.sln")), StringComparison.Ordinal);
-        Assert.All(Allowed.Keys.Except([adapter, "Lepton.Cuda"]), project => Assert.DoesNotContain(
+    public void Only_the_compute_check_uses_ManagedCuda() =>
+        Assert.All(Allowed.Keys.Except(["Lepton.Cuda"]), project => Assert.DoesNotContain(
             Items(project, "PackageReference"), p => p.StartsWith("ManagedCuda", StringComparison.Ordinal)));
-        Assert.All(Allowed.Keys, project => Assert.DoesNotContain(Items(project, "ProjectReference"), p => p.Contains(adapter, StringComparison.Ordinal)));
-    }
+
+    [Theory]
+    [InlineData("lepton")]
+    [InlineData("Lepton.Agent")]
+    [InlineData("Lepton.Silo")]
+    public void No_program_carries_a_compiler(string program) => Assert.DoesNotMatch(
+        @"Microsoft\.CodeAnalysis|Humanizer",
+        System.IO.File.ReadAllText(Path.Combine(AppContext.BaseDirectory, $"{program}.deps.json")));
 
     /// <summary>A release compiles a program's dependencies into it, and the LGPL needs a replaceable file.</summary>
     [Theory]

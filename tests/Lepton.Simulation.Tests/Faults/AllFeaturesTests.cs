@@ -1,6 +1,5 @@
 using Lepton.Model;
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 using Lepton.Simulation.Reports;
 using Lepton.Tests.Shared.Planted;
 

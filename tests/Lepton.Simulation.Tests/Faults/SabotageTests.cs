@@ -1,6 +1,5 @@
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 using Lepton.Tests.Shared.Planted;
 
 namespace Lepton.Simulation.Tests.Faults;

@@ -1,6 +1,6 @@
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 using Lepton.Simulation.Reports;
+using Lepton.Tests.Shared.Planted;
 
 namespace Lepton.Simulation.Tests.Reports;
 

@@ -1,7 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 
 namespace Lepton.Tests.Shared.Planted;
 

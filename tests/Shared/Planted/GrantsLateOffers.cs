@@ -1,6 +1,5 @@
 using Lepton.Model;
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 using Lepton.Simulation.World;
 
 namespace Lepton.Tests.Shared.Planted;

@@ -1,7 +1,6 @@
 using Lepton.Simulation;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
-using Lepton.Simulation.Faults.Planted;
 using Lepton.Tests.Shared.Planted;
 
 namespace Lepton.Tests.Shared.Power;
