@@ -224,23 +224,23 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     {
         for (var i = 0; i < _effects.Items.Count; i++)
         {
-            switch (_effects.Items[i])
+            Action act = _effects.Items[i] switch
             {
-                case StartAttempt { Assignment: { Run.Template.InAgentNoOp: true } assignment }: DoNothing(assignment); break;
-                case StartAttempt start: host.Start(start.Assignment); break;
-                case Scheduling.StateMachines.Agents.StopAttempt stop: host.Stop(stop.Attempt, stop.Cause, stop.Grace); break;
-                case PauseAttempt pause: host.Pause(pause.Attempt); break;
-                case ResumeAttempt resume: host.Resume(resume.Attempt, resume.Paused); break;
-                case StartPrefetch prefetch: host.Prefetches?.Start(prefetch.Order); break;
-                case EndPrefetch prefetch: host.Prefetches?.End(prefetch.Task); break;
-                case KeepUntil keep: host.KeepUntil(keep.Until); break;
-                case ForgetAttempt: host.Forget(Forgotten(ref i)); break;
-                case RenewDeadline renew: RenewDeadline(renew); break;
-                case BeatNow: SendBeat(); break;
-                case Repair repair: StartRepair(repair.Order); break;
-                case Remark remark: AgentEvents.Remarked(_log, remark.Text); break;
-                case var unknown: throw new InvalidOperationException($"The agent does not know how to do '{unknown.GetType().Name}'.");
-            }
+                StartAttempt { Assignment: { Run.Template.InAgentNoOp: true } assignment } => () => DoNothing(assignment),
+                StartAttempt start => () => host.Start(start.Assignment),
+                Scheduling.StateMachines.Agents.StopAttempt stop => () => host.Stop(stop.Attempt, stop.Cause, stop.Grace),
+                PauseAttempt pause => () => host.Pause(pause.Attempt),
+                ResumeAttempt resume => () => host.Resume(resume.Attempt, resume.Paused),
+                StartPrefetch prefetch => () => host.Prefetches?.Start(prefetch.Order),
+                EndPrefetch prefetch => () => host.Prefetches?.End(prefetch.Task),
+                KeepUntil keep => () => host.KeepUntil(keep.Until),
+                ForgetAttempt => () => host.Forget(Forgotten(ref i)),
+                RenewDeadline renew => () => RenewDeadline(renew),
+                BeatNow => SendBeat,
+                Repair repair => () => StartRepair(repair.Order),
+                Remark remark => () => AgentEvents.Remarked(_log, remark.Text),
+            };
+            act();
         }
         _effects.Clear();
     }

@@ -111,7 +111,7 @@ internal sealed class SessionSocket(WebSocket socket) : IDisposable
 }
 
 /// <summary>What the other end of a <see cref="SessionSocket"/> has sent.</summary>
-internal abstract record SessionMessage
+internal closed record SessionMessage
 {
     public sealed record Bytes(ReadOnlyMemory<byte> Content) : SessionMessage;
 

@@ -1,3 +1,5 @@
+using Lepton.Model;
+
 namespace Lepton.Scheduling;
 
 /// <summary>
@@ -9,12 +11,7 @@ public struct SeedStream(ulong seed)
     private ulong _state = seed;
 
     /// <summary>A stream of its own for a purpose, independent of the order in which others are drawn.</summary>
-    public static SeedStream For(ulong seed, string purpose)
-    {
-        var hash = 14695981039346656037UL;      // FNV-1a, 64 bit
-        foreach (var c in purpose) hash = (hash ^ c) * 1099511628211UL;
-        return new SeedStream(seed ^ hash);
-    }
+    public static SeedStream For(ulong seed, string purpose) => new(seed ^ Fnv.Of(purpose));
 
     public ulong NextUInt64()
     {

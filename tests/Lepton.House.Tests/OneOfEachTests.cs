@@ -63,6 +63,12 @@ public sealed class OneOfEachTests
     }
 
     [Fact]
+    public void Only_ChildProcess_kills_a_tree() => OnlyIn(@"/ChildProcess\.cs", "entireProcessTree");
+
+    [Fact]
+    public void Only_Fnv_has_the_prime_of_that_hash() => OnlyIn(@"/Fnv\.cs", "(?i)1099511628211|0x100000001b3");
+
+    [Fact]
     public void Only_Readable_chooses_the_unit_of_a_size() =>
         OnlyIn(@"/Readable\.cs", @"""KiB"", ""MiB""|\} KiB""\)[,;]");
 

@@ -18,6 +18,29 @@ public sealed class SharedSourcesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_child_process_has_no_input_and_gives_both_outputs_and_its_code()
+    {
+        var said = await ChildProcess.Run(new("sh", ["-c", "cat; echo out; echo error >&2; exit 3"]), default);
+
+        Assert.Equal((3, "out\n", "error\n"), (said.ExitStatus.ExitCode, said.StandardOutput, said.StandardError));
+    }
+
+    /// <summary>The pipe has no writer left only when the grandchild has ended.</summary>
+    [Fact]
+    public async Task A_cancelled_child_process_is_killed_with_its_children()
+    {
+        await ChildProcess.Run(new("mkfifo", [Target]), default);
+        using var cancel = new CancellationTokenSource();
+        var run = ChildProcess.Run(new("sh", ["-c", "sleep 3600 >\"$0\" & wait", Target]), cancel.Token);
+        using var pipe = await Task.Run(() => File.OpenRead(Target));
+
+        await cancel.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
+        Assert.Equal(-1, await Task.Run(pipe.ReadByte).WaitAsync(TimeSpan.FromMinutes(5)));
+    }
+
+    [Fact]
     public void A_write_to_a_full_disk_keeps_the_old_content_and_leaves_no_draft()
     {
         AtomicFile.Write(Target, "old");

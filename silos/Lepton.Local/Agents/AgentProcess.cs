@@ -7,10 +7,8 @@ using Lepton.Local.Regions;
 namespace Lepton.Local.Agents;
 
 /// <summary>One real agent process of a region, a node of its own. Its output goes to <c>agent.log</c> in its folder.</summary>
-public sealed partial class AgentProcess : IDisposable
+public sealed class AgentProcess : IDisposable
 {
-    private const int SigTerm = 15;
-    private const int SigKill = 9;
     private const int RefusedOptions = 2;
 
     /// <summary>Lines at the end of a log among which an error is that of the end: the agent's usage follows its errors.</summary>
@@ -101,7 +99,7 @@ public sealed partial class AgentProcess : IDisposable
     public Task Exited(CancellationToken cancel) => _process.WaitForExitAsync(cancel);
 
     /// <summary>Asks the agent to leave: its tasks end as preempted.</summary>
-    public void AskToLeave() => Signal(SigTerm);
+    public void AskToLeave() => _process.Signal(PosixSignal.SIGTERM);
 
     /// <summary>Waits for the end. False: the limit has passed.</summary>
     public async Task<bool> HasLeft(TimeSpan within)
@@ -118,7 +116,7 @@ public sealed partial class AgentProcess : IDisposable
         }
     }
 
-    public void Kill() => Signal(SigKill);
+    public void Kill() => _process.Kill();
 
     /// <summary>True when it ended because of its options: starting it again would not help.</summary>
     public bool WasRefused => _process.ExitCode == RefusedOptions;
@@ -141,14 +139,6 @@ public sealed partial class AgentProcess : IDisposable
     }
 
     public void Dispose() => _process.Dispose();
-
-    private void Signal(int signal)
-    {
-        if (!_process.HasExited) _ = SendSignal(_process.Id, signal);
-    }
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int SendSignal(int pid, int signal);
 }
 
 /// <summary>The <c>dotnet</c> program that runs this process.</summary>

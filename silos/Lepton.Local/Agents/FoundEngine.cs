@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Lepton.Linux;
 
 namespace Lepton.Local.Agents;
@@ -19,15 +18,12 @@ internal sealed record FoundEngine(string? Name, IReadOnlyList<string> Notes)
         var installed = Array.FindAll(Searched, IsInPath);
         if (installed.Length == 0) return new(null, ["To run images, install Docker or Podman."]);
         string[] command = [.. AgentProcess.Command, "find-engine", .. installed];
-        using var search = Process.Start(new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        using var stops = cancel.Register(() => search.Kill(entireProcessTree: true));
-        var lines = (await search.StandardOutput.ReadToEndAsync(cancel))
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        await search.WaitForExitAsync(cancel);
-        return search.ExitCode == 0 && lines is [var name] ? new(name, []) : new(null, lines);
+        var search = await ChildProcess.Run(new(command[0], command[1..]), cancel);
+        return search.ExitStatus.ExitCode == 0 && Split(search.StandardOutput) is [var name]
+            ? new(name, [])
+            : new(null, Split($"{search.StandardOutput}\n{search.StandardError}"));
+
+        static string[] Split(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>The agent's options that go with this engine.</summary>

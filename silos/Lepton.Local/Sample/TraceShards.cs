@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Lepton.Local.Sample;
 
 /// <summary>Divides the user's copy of the openb trace into the shards of the duration example.</summary>
@@ -15,15 +13,9 @@ internal static class TraceShards
     public static async Task Write(string trace, string shards, CancellationToken cancel)
     {
         string[] command = [.. SampleSpec.Command, "deal", "--input", ListIn(trace) ?? trace, "--out", shards];
-        using var deal = Process.Start(new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var error = await deal.StandardError.ReadLineAsync(cancel);
-        await deal.WaitForExitAsync(cancel);
-        if (deal.ExitCode == 0) return;
-        var cause = error?.Replace("error: ", "", StringComparison.Ordinal);
+        var deal = await ChildProcess.Run(new(command[0], command[1..]), cancel);
+        if (deal.ExitStatus.ExitCode == 0) return;
+        var cause = deal.StandardError.Split('\n')[0].Replace("error: ", "", StringComparison.Ordinal);
         throw new InvalidOperationException($"The trace in {trace} cannot be read: {cause}");
     }
 }

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Encodings.Web;
@@ -15,7 +14,7 @@ internal static class ItemReader
 
     private const byte Quote = (byte)'"';
 
-    /// <summary>Empty lines are no items. The file may be compressed by gzip, or be UTF-16 with its mark.</summary>
+    /// <summary>Empty lines are no items. The file may be compressed, or be UTF-16 with its mark.</summary>
     /// <exception cref="InvalidDataException">A line cannot be read. The message names it.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(Stream file, MapItems kind)
     {
@@ -61,14 +60,9 @@ internal static class ItemReader
     public static Stream Decoded(Stream file, out byte separator)
     {
         var start = new byte[1 << 16];
-        var isPacked = file.ReadAtLeast(start, 2, throwOnEndOfStream: false) >= 2 && start is [0x1f, 0x8b, ..];
-        Stream Open()
-        {
-            file.Position = 0;
-            return isPacked ? new Unzipped(file) : file;
-        }
-
+        Stream Open() => CompressedInput.Open(file, leaveOpen: true);
         var first = Open();
+        var isPacked = first != file;
         var head = start.AsSpan(0, first.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
         if (isPacked) first.Dispose();
         if (OtherFormat(head) is { } why) throw new InvalidDataException(why);
@@ -84,24 +78,8 @@ internal static class ItemReader
         [0x50, 0x41, 0x52, 0x31, 0x15, ..] => "it is a Parquet file. Use map.parquet, --parquet or lp.parquet()",
         [0x50, 0x4b, 3, 4, ..] or [0xd0, 0xcf, 0x11, 0xe0, ..] =>
             "it is a ZIP archive or a workbook. Unpack it, or save it as CSV",
-        [0x28, 0xb5, 0x2f, 0xfd, ..] or [0xfd, 0x37, 0x7a, 0x58, ..] or [0x42, 0x5a, 0x68, _, 0x31, 0x41, 0x59, ..] =>
-            "it is compressed by zstd, xz or bzip2. Use gzip, or unpack it",
+        [0xfd, 0x37, 0x7a, 0x58, ..] or [0x42, 0x5a, 0x68, _, 0x31, 0x41, 0x59, ..] =>
+            "it is compressed by xz or bzip2. Use gzip or zstd, or unpack it",
         _ => null,
     };
-
-    /// <summary>The messages of .NET do not name the format.</summary>
-    private sealed class Unzipped(Stream file) : GZipStream(file, CompressionMode.Decompress, leaveOpen: true)
-    {
-        public override int Read(byte[] buffer, int offset, int count)
-        {
-            try
-            {
-                return base.Read(buffer, offset, count);
-            }
-            catch (InvalidDataException wrong)
-            {
-                throw new InvalidDataException("the gzip file is truncated or damaged", wrong);
-            }
-        }
-    }
 }

@@ -23,35 +23,24 @@ internal sealed record EngineCall(int Code, string Output, string Error)
         string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, TimeSpan limit,
         CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        var start = new ProcessStartInfo(program, arguments);
         start.Environment.Clear();
         foreach (var (name, value) in variables) start.Environment[name] = value;
-        Process process;
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limited.CancelAfter(limit);
         try
         {
-            process = Process.Start(start)!;
+            var said = await ChildProcess.Run(start, limited.Token);
+            return new EngineCall(said.ExitStatus.ExitCode, said.StandardOutput, said.StandardError);
         }
         catch (Win32Exception missing)
         {
             return new EngineCall(-1, "", $"{program} cannot be started: {missing.Message}");
         }
-        using (process)
-        using (var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel))
+        catch (OperationCanceledException)
         {
-            limited.CancelAfter(limit);
-            process.StandardInput.Close();
-            try
-            {
-                var (output, error) = (process.StandardOutput.ReadToEndAsync(limited.Token), process.StandardError.ReadToEndAsync(limited.Token));
-                await process.WaitForExitAsync(limited.Token);
-                return new EngineCall(process.ExitCode, await output, await error);
-            }
-            catch (OperationCanceledException)
-            {
-                process.Kill(entireProcessTree: true);
-                cancel.ThrowIfCancellationRequested();
-                return new EngineCall(-1, "", FormattableString.Invariant($"{Path.GetFileName(program)} has not answered for {limit.TotalSeconds:0} s"));
-            }
+            cancel.ThrowIfCancellationRequested();
+            return new EngineCall(-1, "", FormattableString.Invariant($"{Path.GetFileName(program)} has not answered for {limit.TotalSeconds:0} s"));
         }
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Lepton.Cli.Comparing;
 using Lepton.Cli.Output;
 using Lepton.Client;
 using Lepton.Client.Wire;

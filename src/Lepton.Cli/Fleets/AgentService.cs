@@ -209,14 +209,10 @@ internal sealed class AgentService(string root, Func<IReadOnlyList<string>, Task
 
     private static async Task<(int Exit, string Said)> Control(IReadOnlyList<string> words)
     {
-        var start = new ProcessStartInfo(words[0], words.Skip(1));
-        start.RedirectStandardOutput = start.RedirectStandardError = true;
         try
         {
-            using var process = Process.Start(start)!;
-            var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            await process.WaitForExitAsync();
-            return (process.ExitCode, string.Concat(said));
+            var said = await ChildProcess.Run(new(words[0], words.Skip(1)), CancellationToken.None);
+            return (said.ExitStatus.ExitCode, said.StandardOutput + said.StandardError);
         }
         catch (System.ComponentModel.Win32Exception absent)
         {

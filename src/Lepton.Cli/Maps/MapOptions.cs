@@ -104,7 +104,7 @@ internal sealed class MapOptions
         }
 
         var items = isUri ? null : await ItemUpload.Of(context, file);
-        if (items is not null && field == "lines" && Regex.IsMatch(file, @"(?i)\.[ct]sv(\.gz)?$"))
+        if (items is not null && field == "lines" && Regex.IsMatch(file, @"(?i)\.[ct]sv(\.gz|\.zst)?$"))
         {
             context.Print.Warn("each line is an item, also the header. For the records of CSV, use --csv");
         }

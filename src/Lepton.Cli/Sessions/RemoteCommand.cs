@@ -48,19 +48,17 @@ internal sealed class RemoteCommand(CommandContext context, SessionSocket sessio
     {
         while (await session.Receive(context.Cancel) is { } message)
         {
-            switch (message)
+            if (message is SessionMessage.Exit exit) return exit.Code;
+            await (message switch
             {
-                case SessionMessage.Bytes { Content: { Span: [SessionSocket.Stdout, ..] } bytes }:
-                    await Terminal.Raw(bytes[1..], context.Cancel);
-                    break;
-                case SessionMessage.Bytes { Content: { Span: [SessionSocket.Stderr, ..] } bytes }:
-                    await Terminal.RawError(bytes[1..], context.Cancel);
-                    break;
-                case SessionMessage.Exit exit:
-                    return exit.Code;
-                case SessionMessage.Error error:
-                    throw LeptonException.Of(ProblemCodes.Conflict, error.Why);
-            }
+                SessionMessage.Bytes { Content: { Span: [SessionSocket.Stdout, ..] } bytes } =>
+                    Terminal.Raw(bytes[1..], context.Cancel),
+                SessionMessage.Bytes { Content: { Span: [SessionSocket.Stderr, ..] } bytes } =>
+                    Terminal.RawError(bytes[1..], context.Cancel),
+                SessionMessage.Error error => throw LeptonException.Of(ProblemCodes.Conflict, error.Why),
+                SessionMessage.Bytes or SessionMessage.Eof or SessionMessage.Size or SessionMessage.Exit =>
+                    Task.CompletedTask,
+            });
         }
 
         context.Cancel.ThrowIfCancellationRequested();

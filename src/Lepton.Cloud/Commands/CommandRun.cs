@@ -14,16 +14,13 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
 
     /// <summary>Runs it without a shell. When cancelled, it ends the command and its children.</summary>
     /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>
-    public static async Task<CommandRun> Of(ProviderCommand command, string input, CancellationToken cancel)
+    public static Task<CommandRun> Of(ProviderCommand command, string input, CancellationToken cancel) =>
+        ChildProcess.Follow(
+            new(command.Path, command.Arguments) { WorkingDirectory = command.Folder, RedirectStandardInput = true },
+            process => Follow(process, input, cancel));
+
+    private static async Task<CommandRun> Follow(Process process, string input, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(command.Path, command.Arguments)
-        {
-            WorkingDirectory = command.Folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var outputPipe = process.StandardOutput.BaseStream;
         using var errorPipe = process.StandardError.BaseStream;
@@ -34,14 +31,12 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
             await Write(process.StandardInput.BaseStream, input, cancel);
             await process.WaitForExitAsync(cancel);
         }
-        catch (OperationCanceledException)
+        finally
         {
-            process.Kill(entireProcessTree: true);
+            reading.CancelAfter(s_waitForPipes);
             await Task.WhenAll(output, errors);
-            throw;
         }
 
-        reading.CancelAfter(s_waitForPipes);
         return new(process.ExitCode, await output, await errors);
     }
 

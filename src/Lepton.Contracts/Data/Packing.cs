@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Net;
 
 namespace Lepton.Contracts;
 
@@ -24,32 +23,8 @@ public static class Packing
         return BrotliEncoder.TryCompress(sample, packed, out var size, quality: 1, window: 18)
             && size <= sample.Length * Worthwhile;
     }
-}
 
-/// <summary>A stream that is packed while it is sent; its length is not known before.</summary>
-internal sealed class PackedContent : HttpContent
-{
-    private readonly Stream _content;
-
-    public PackedContent(Stream content)
-    {
-        _content = content;
-        Headers.ContentEncoding.Add(Packing.Encoding);
-    }
-
-    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-        SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-    protected override async Task SerializeToStreamAsync(
-        Stream stream, TransportContext? context, CancellationToken cancellationToken)
-    {
-        await using var packed = new BrotliStream(stream, CompressionLevel.Fastest, leaveOpen: true);
-        await _content.CopyToAsync(packed, cancellationToken);
-    }
-
-    protected override bool TryComputeLength(out long length)
-    {
-        length = 0;
-        return false;
-    }
+    /// <summary>A body that is packed while it is sent has no known length.</summary>
+    internal static HttpContent Body(HttpContent plain, bool isPacked) =>
+        isPacked ? new BrotliCompressedContent(plain, CompressionLevel.Fastest) : plain;
 }

@@ -141,7 +141,7 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
     public async Task<StoredArtifact> PutArtifact(
         string sha256, Stream content, ImmutableArray<RegionId> within, bool isPacked, CancellationToken cancel)
     {
-        HttpContent body = isPacked ? new PackedContent(content) : new StreamContent(content);
+        var body = Packing.Body(new StreamContent(content), isPacked);
         return await Put(sha256, body, within, cancel);
     }
 

@@ -44,7 +44,7 @@ internal sealed class UploadClient(RegionDataClient region, ImmutableArray<Regio
 
     public Task<StoredArtifact> PutUnnamed(Stream content, bool isPacked, CancellationToken cancel)
     {
-        HttpContent body = isPacked ? new PackedContent(content) : new StreamContent(content, 1 << 20);
+        var body = Packing.Body(new StreamContent(content, 1 << 20), isPacked);
         return Post(UploadRoutes.Unnamed, body, DataJson.Default.StoredArtifact, cancel);
     }
 
@@ -54,7 +54,7 @@ internal sealed class UploadClient(RegionDataClient region, ImmutableArray<Regio
     /// <summary>Sends the rest of one range, which begins at this offset.</summary>
     public Task PutRange(string id, long size, long offset, Stream content, bool isPacked, CancellationToken cancel)
     {
-        HttpContent body = isPacked ? new PackedContent(content) : new StreamContent(content, 256 << 10);
+        var body = Packing.Body(new StreamContent(content, 256 << 10), isPacked);
         var path = FormattableString.Invariant($"{RangesPath(id, size)}&offset={offset}");
         return Post(path, body, UploadJson.Default.RangeUpload, cancel);
     }

@@ -64,32 +64,26 @@ public sealed class ContextCheck(string program, IReadOnlyList<string> arguments
     private async Task<(int? Exit, string Said, string Errors)> RunChild(
         string verb, string uuid, TimeSpan timeout, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(program, [.. arguments, verb, library])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(program, [.. arguments, verb, library]);
         start.Environment["CUDA_VISIBLE_DEVICES"] = uuid;
         start.Environment["CUDA_DEVICE_ORDER"] = "PCI_BUS_ID";
         start.Environment["CUDA_CACHE_DISABLE"] = "1";
-        using var child = Process.Start(start)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(timeout);
         var said = new StringBuilder();
         try
         {
-            var errors = child.StandardError.ReadToEndAsync(limit.Token);
-            while (await child.StandardOutput.ReadLineAsync(limit.Token) is { } line) said.AppendLine(line);
-            await child.WaitForExitAsync(limit.Token);
-            return (child.ExitCode, said.ToString().Trim(), (await errors).Trim());
+            return await ChildProcess.Follow(start, async child =>
+            {
+                var errors = child.StandardError.ReadToEndAsync(limit.Token);
+                while (await child.StandardOutput.ReadLineAsync(limit.Token) is { } line) said.AppendLine(line);
+                await child.WaitForExitAsync(limit.Token);
+                return (child.ExitCode, said.ToString().Trim(), (await errors).Trim());
+            });
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             return (null, said.ToString(), "");
-        }
-        finally
-        {
-            if (!child.HasExited) child.Kill(entireProcessTree: true);
         }
     }
 }

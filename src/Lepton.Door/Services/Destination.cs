@@ -29,7 +29,7 @@ internal sealed class ReplicaDestination(AttemptId attempt, NodeId node) : Desti
 
     public string Name { get; } = attempt.ToString();
 
-    public ulong Hash { get; } = PromptPrefix.Hash(Encoding.UTF8.GetBytes(attempt.Task.ToString()));
+    public ulong Hash { get; } = Fnv.Of(Encoding.UTF8.GetBytes(attempt.Task.ToString()));
 
     /// <summary>The tunnel on which its agent has said that it is ready; null: it is not.</summary>
     public HttpMessageInvoker? Tunnel { get; set; }
@@ -45,7 +45,7 @@ internal sealed class PeerDestination(RegionId region) : Destination
 
     public bool HasReady { get; set; }
 
-    public ulong Hash { get; } = PromptPrefix.Hash(Encoding.UTF8.GetBytes(region.Value));
+    public ulong Hash { get; } = Fnv.Of(Encoding.UTF8.GetBytes(region.Value));
 
     /// <summary>Is raised when the region is found to be lost.</summary>
     public Interruption Lost { get; } = new();

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Lepton.Model;
 
 namespace Lepton.Door;
 
@@ -10,7 +11,6 @@ namespace Lepton.Door;
 internal static class PromptPrefix
 {
     private const int PromptBytes = 1024;
-    private const ulong FnvStart = 14695981039346656037UL, FnvPrime = 1099511628211UL;
 
     /// <summary>Returns null for a body that holds no prompt.</summary>
     public static ulong? Of(ReadOnlySpan<byte> body)
@@ -25,7 +25,7 @@ internal static class PromptPrefix
                     || json.ValueTextEquals("prompt"u8);
                 json.Read();
                 if (isPrompt && json.TokenType == JsonTokenType.StartArray) return OfMessages(ref json, body);
-                if (isPrompt && json.TokenType == JsonTokenType.String) return Hash(Start(json.ValueSpan));
+                if (isPrompt && json.TokenType == JsonTokenType.String) return Fnv.Of(Start(json.ValueSpan));
                 json.Skip();
             }
         }
@@ -35,13 +35,6 @@ internal static class PromptPrefix
         }
 
         return null;
-    }
-
-    public static ulong Hash(ReadOnlySpan<byte> bytes)
-    {
-        var hash = FnvStart;
-        foreach (var next in bytes) hash = (hash ^ next) * FnvPrime;
-        return hash;
     }
 
     /// <summary>Returns the rendezvous weight of a replica for a prompt. All silos get the same.</summary>
@@ -63,7 +56,7 @@ internal static class PromptPrefix
         }
 
         // A list may hold tokens or texts in place of messages.
-        return Hash(isUser ? body[start..(int)json.BytesConsumed] : Start(body[start..]));
+        return Fnv.Of(isUser ? body[start..(int)json.BytesConsumed] : Start(body[start..]));
     }
 
     private static ReadOnlySpan<byte> Start(ReadOnlySpan<byte> text) => text[..Math.Min(text.Length, PromptBytes)];

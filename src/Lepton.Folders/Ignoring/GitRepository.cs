@@ -59,11 +59,8 @@ internal sealed record GitRepository(IReadOnlySet<string>? Tracked, IReadOnlyLis
         try
         {
             using var git = Process.Start(start)!;
-            using var said = new MemoryStream();
-            git.BeginErrorReadLine();
-            git.StandardOutput.BaseStream.CopyTo(said);
-            git.WaitForExit();
-            return git.ExitCode == 0 ? said.ToArray() : null;
+            var (said, _) = git.ReadAllBytes();
+            return git.WaitForExitStatus().ExitCode == 0 ? said : null;
         }
         catch (Win32Exception)
         {

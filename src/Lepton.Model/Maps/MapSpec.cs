@@ -74,5 +74,5 @@ internal sealed record MapSpec([property: Id(0)] MapItems Items)
     public bool IsTable => Items is MapItems.Csv or MapItems.Parquet;
 
     public static bool LooksLikeCsv(string? name) =>
-        name?.ToLowerInvariant().Split('.') is [_, .., "csv" or "tsv"] or [_, .., "csv" or "tsv", "gz"];
+        name?.ToLowerInvariant().Split('.') is [_, .., "csv" or "tsv"] or [_, .., "csv" or "tsv", "gz" or "zst"];
 }

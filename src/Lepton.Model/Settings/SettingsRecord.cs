@@ -14,7 +14,7 @@ internal sealed class SettingsRecord
     private SettingsRecord(ImmutableArray<SettingsVersion> versions)
     {
         Versions = versions;
-        State = Hash(string.Join(' ', versions.Select(version => version.Id)));
+        State = Fnv.Of(string.Join(' ', versions.Select(version => version.Id)));
     }
 
     public static SettingsRecord Empty { get; } = new([]);
@@ -76,7 +76,7 @@ internal sealed class SettingsRecord
         var number = (Head?.Number ?? 0) + 1;
         ImmutableArray<FleetSection> numbered =
             [.. sections.Select(section => section.Since == 0 ? section with { Since = number } : section)];
-        var hash = Hash(FormattableString.Invariant($"{number} {at.UtcTicks} {region} {string.Join(' ', numbered)}"));
+        var hash = Fnv.Of(FormattableString.Invariant($"{number} {at.UtcTicks} {region} {string.Join(' ', numbered)}"));
         return new()
         {
             Id = (hash >> 16).ToString("x12", CultureInfo.InvariantCulture),
@@ -89,7 +89,4 @@ internal sealed class SettingsRecord
             Sections = numbered,
         };
     }
-
-    private static ulong Hash(string text) =>
-        text.Aggregate(14695981039346656037UL, (hash, letter) => (hash ^ letter) * 1099511628211UL);
 }

@@ -2,8 +2,8 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Devices;
 
-/// <summary>One thing learnt about a device, with its time. A closed family.</summary>
-public abstract record HealthSignal(DateTimeOffset At)
+/// <summary>One thing learnt about a device, with its time.</summary>
+public closed record HealthSignal(DateTimeOffset At)
 {
     /// <summary>The driver, or the emulation, reported an event.</summary>
     public sealed record Happened(DeviceEvent Event) : HealthSignal(Event.At);

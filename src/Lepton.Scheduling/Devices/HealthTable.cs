@@ -17,7 +17,7 @@ internal static class HealthTable
         HealthSignal.FoundAgain { Reading: var r } => JudgeReading(r),
         HealthSignal.NoAnswer => (HealthVerdict.Suspect, "A call to the driver did not come back in time."),
         HealthSignal.ContextChecked { Ok: false } => (HealthVerdict.Drain, "No context could be opened on the device."),
-        _ => (HealthVerdict.Ignore, null),
+        HealthSignal.ContextChecked or HealthSignal.Computed => (HealthVerdict.Ignore, null),
     };
 
     private static (HealthVerdict, string?) JudgeEvent(DeviceEvent e, HealthSettings settings)

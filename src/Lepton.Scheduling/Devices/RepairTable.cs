@@ -22,7 +22,7 @@ internal static class RepairTable
         HealthSignal.Read r => OfReading(r),
         HealthSignal.FoundAgain { Reading: var r } => OfReading(r),
         HealthSignal.ContextChecked { Ok: false } => (DeviceRepair.Reset, false),
-        _ => default,
+        HealthSignal.ContextChecked or HealthSignal.NoAnswer or HealthSignal.Computed => default,
     };
 
     private static (DeviceRepair, bool) OfEvent(DeviceEvent e, HealthSettings settings)

@@ -4,7 +4,7 @@ using Lepton.Model;
 namespace Lepton.Simulation.Checkers;
 
 /// <summary>What checkers see of a run: a closed family.</summary>
-internal abstract record SimulationEvent;
+internal closed record SimulationEvent;
 
 /// <summary>A row is durable from now on.</summary>
 internal sealed record RowWritten(RegionId Region, StoredRecord? Before, StoredRecord After) : SimulationEvent;

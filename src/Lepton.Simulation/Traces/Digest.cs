@@ -5,19 +5,15 @@ namespace Lepton.Simulation.Traces;
 /// <summary>Hashes that are the same in every process (FNV-1a, 64 bit): the base library's string hash is not.</summary>
 internal static class Digest
 {
-    public const ulong Start = 14695981039346656037UL;
+    public const ulong Start = Fnv.Start;
 
     public static ulong Mix(ulong hash, ulong value)
     {
-        for (var shift = 0; shift < 64; shift += 16) hash = (hash ^ ((value >> shift) & 0xFFFF)) * 1099511628211UL;
+        for (var shift = 0; shift < 64; shift += 16) hash = Fnv.Mix(hash, (value >> shift) & 0xFFFF);
         return hash;
     }
 
-    public static ulong Of(ulong hash, string text)
-    {
-        foreach (var c in text) hash = (hash ^ c) * 1099511628211UL;
-        return hash;
-    }
+    public static ulong Of(ulong hash, string text) => Fnv.Of(text, hash);
 
     public static ulong Of(ulong hash, object what) => what switch
     {

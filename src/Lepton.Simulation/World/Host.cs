@@ -264,21 +264,21 @@ internal sealed class Host : SimProcess
         _fx.Clear();
         foreach (var effect in effects)
         {
-            switch (effect)
+            Action act = effect switch
             {
-                case BeatNow: Beat(); break;
-                case StartAttempt start: Launch(start.Assignment); break;
-                case Scheduling.StateMachines.Agents.StopAttempt stop: Stop(stop); break;
-                case RenewDeadline renew: Renew(renew); break;
-                case PauseAttempt pause: ShimOf(pause.Attempt)?.Pause(); break;
-                case ResumeAttempt resume: ShimOf(resume.Attempt)?.Resume(resume.Paused); break;
-                case StartPrefetch prefetch: Downloads.Start(prefetch.Order); break;
-                case EndPrefetch prefetch: Downloads.End(prefetch.Task); break;
-                case KeepUntil: break;
-                case Remark: break;
-                case ForgetAttempt forget: _kept.RemoveAll(shim => shim.Attempt == forget.Attempt && !shim.Running); break;
-                default: throw new NotSupportedException($"The world knows no effect {effect.GetType().Name}.");
-            }
+                BeatNow => Beat,
+                StartAttempt start => () => Launch(start.Assignment),
+                Scheduling.StateMachines.Agents.StopAttempt stop => () => Stop(stop),
+                RenewDeadline renew => () => Renew(renew),
+                PauseAttempt pause => () => ShimOf(pause.Attempt)?.Pause(),
+                ResumeAttempt resume => () => ShimOf(resume.Attempt)?.Resume(resume.Paused),
+                StartPrefetch prefetch => () => Downloads.Start(prefetch.Order),
+                EndPrefetch prefetch => () => Downloads.End(prefetch.Task),
+                KeepUntil or Remark => () => { },
+                ForgetAttempt forget => () => _kept.RemoveAll(shim => shim.Attempt == forget.Attempt && !shim.Running),
+                Repair => throw new NotSupportedException("The world repairs no device through its agents."),
+            };
+            act();
         }
 
         if (_agent!.MayLeave) Exit();

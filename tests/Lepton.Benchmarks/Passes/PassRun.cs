@@ -157,7 +157,7 @@ internal sealed class PassRun
 
     private void Mix(string text)
     {
-        foreach (var c in text) Fingerprint = (Fingerprint ^ c) * 1099511628211UL;      // FNV-1a
+        Fingerprint = Fnv.Of(text, Fingerprint);
     }
 
     private sealed record Running(AttemptId Attempt, NodeId Node);

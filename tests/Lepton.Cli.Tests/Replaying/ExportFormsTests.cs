@@ -120,7 +120,7 @@ public sealed class ExportFormsTests : IDisposable
     }
 
     [Fact]
-    public async Task Encodings_line_ends_and_gzip_give_the_same_report()
+    public async Task Encodings_line_ends_and_compression_give_the_same_report()
     {
         var (text, file) = (string.Join("\r\n", s_usual.Lines()), _desk.Write("jobs", s_usual.Lines()));
         var usual = await _desk.Json(file);
@@ -130,6 +130,12 @@ public sealed class ExportFormsTests : IDisposable
             Assert.Equal(usual, await _desk.Json(file));
         }
 
+        using (var packed = new ZstandardStream(File.Create(file), CompressionLevel.Fastest))
+        {
+            packed.Write(Encoding.UTF8.GetBytes(text));
+        }
+
+        Assert.Equal(usual, await _desk.Json(file));
         using (var packed = new GZipStream(File.Create(file), CompressionLevel.Fastest))
         {
             packed.Write(Encoding.UTF8.GetBytes(text));

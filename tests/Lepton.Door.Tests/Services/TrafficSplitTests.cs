@@ -103,7 +103,7 @@ public sealed class TrafficSplitTests
         await door.Add(Says("b"));
         var home = await Text(door, "X-User: ann");
         await TestDoor.Until(() => door.Route.Loads().IsEmpty);
-        var held = door.Route.TryTake(new RouteWish { Session = new(PromptPrefix.Hash("ann"u8), null) })!;
+        var held = door.Route.TryTake(new RouteWish { Session = new(Fnv.Of("ann"u8), null) })!;
 
         var waiting = Text(door, "X-User: ann");
         await TestDoor.Until(() => door.Route.Waiting == 1);

@@ -1,5 +1,3 @@
-using System.IO.Compression;
-
 namespace Lepton.Cli.Replaying;
 
 /// <summary>A text with jobs, nodes or events.</summary>
@@ -8,14 +6,9 @@ internal sealed record HistorySource(string Name, Func<TextReader> Open)
     /// <summary>The name without its folder and endings.</summary>
     public string Stem => Path.GetFileName(Name).Split('.')[0];
 
-    /// <summary>A file or a pipe. It may be gzipped, and a byte order mark may name its encoding.</summary>
-    public static HistorySource OfFile(string path) => new(path, () =>
-    {
-        var file = File.OpenRead(path);
-        var isPacked = file.CanSeek && file.ReadByte() == 0x1f && file.ReadByte() == 0x8b;
-        if (file.CanSeek) file.Position = 0;
-        return new StreamReader(isPacked ? new GZipStream(file, CompressionMode.Decompress) : file);
-    });
+    /// <summary>A pipe, or a file that may be compressed. A byte order mark may name its encoding.</summary>
+    public static HistorySource OfFile(string path) =>
+        new(path, () => new StreamReader(CompressedInput.Open(File.OpenRead(path))));
 
     /// <exception cref="UsageException">The text cannot be read.</exception>
     public void Read(Action<TextReader> read)

@@ -51,7 +51,7 @@ internal readonly record struct Session(ulong Id, ulong? Replica)
             ? new Session((ulong)(both >> 64), (ulong)both)
             : null;
 
-    private static ulong Hash(string text) => PromptPrefix.Hash(Encoding.UTF8.GetBytes(text));
+    private static ulong Hash(string text) => Fnv.Of(Encoding.UTF8.GetBytes(text));
 
     private string AsCookie() => FormattableString.Invariant($"{Cookie}={Id:x16}{Replica:x16}");
 }

@@ -6,9 +6,6 @@ namespace Lepton.Scheduling.StateMachines.Access;
 /// <summary>Keys by id. Two rings that were merged in both directions hold the same.</summary>
 internal sealed class KeyRing
 {
-    private const ulong FnvStart = 14695981039346656037UL;
-    private const ulong FnvPrime = 1099511628211UL;
-
     private readonly SortedDictionary<string, ApiKey> _keys = new(StringComparer.Ordinal);
 
     public int Count => _keys.Count;
@@ -62,13 +59,7 @@ internal sealed class KeyRing
 
     private static ulong MarkOf(ApiKey key)
     {
-        var hash = FnvStart;
-        foreach (var c in key.Id) Mix(c);
-        foreach (var c in key.Hash) Mix(c);
-        Mix((ulong)key.CreatedAt.UtcTicks);
-        Mix((ulong)(key.RevokedAt?.UtcTicks ?? 0));
-        return hash;
-
-        void Mix(ulong part) => hash = (hash ^ part) * FnvPrime;
+        var hash = Fnv.Mix(Fnv.Of(key.Hash, Fnv.Of(key.Id)), (ulong)key.CreatedAt.UtcTicks);
+        return Fnv.Mix(hash, (ulong)(key.RevokedAt?.UtcTicks ?? 0));
     }
 }

@@ -16,9 +16,6 @@ public sealed class VaultMachine(RegionId region, RegionSettings settings) : ISt
     /// <summary>Size of all values together.</summary>
     public const long MostBytes = 8L << 20;
 
-    private const ulong FnvStart = 14695981039346656037UL;
-    private const ulong FnvPrime = 1099511628211UL;
-
     private readonly SortedDictionary<string, Secret> _secrets = new(StringComparer.Ordinal);
     private readonly SortedDictionary<RegionId, SecretReader> _readers = [];
 
@@ -148,12 +145,7 @@ public sealed class VaultMachine(RegionId region, RegionSettings settings) : ISt
         return state;
     }
 
-    private static ulong Mark(string text, long number)
-    {
-        var hash = (FnvStart ^ (ulong)number) * FnvPrime;
-        foreach (var c in text) hash = (hash ^ c) * FnvPrime;
-        return hash;
-    }
+    private static ulong Mark(string text, long number) => Fnv.Of(text, Fnv.Mix(Fnv.Start, (ulong)number));
 
     private void Save(Effects effects)
     {

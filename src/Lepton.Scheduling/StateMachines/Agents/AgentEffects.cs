@@ -15,7 +15,7 @@ public sealed class AgentEffects
 }
 
 /// <summary>One thing to do on the machine.</summary>
-public abstract record AgentEffect;
+public closed record AgentEffect;
 
 /// <summary>Start this attempt's process; then call <see cref="AgentMachine.Started"/>, or <see cref="AgentMachine.Ended"/> if it cannot start.</summary>
 public sealed record StartAttempt(Assignment Assignment) : AgentEffect;

@@ -1,3 +1,5 @@
+using Lepton.Model;
+
 namespace Lepton.Scheduling.Annealing.Placing;
 
 /// <summary>Cost of a route from node to node, kept by class: nodes with equal rows or columns share them.</summary>
@@ -77,10 +79,5 @@ public sealed class RouteTable
         return (classes, first);
     }
 
-    private static ulong Hash(long[] row)
-    {
-        var hash = 14695981039346656037UL;      // FNV-1a over whole numbers
-        foreach (var value in row) hash = (hash ^ (ulong)value) * 1099511628211UL;
-        return hash;
-    }
+    private static ulong Hash(long[] row) => row.Aggregate(Fnv.Start, (hash, value) => Fnv.Mix(hash, (ulong)value));
 }
