@@ -22,13 +22,12 @@ def array(count: int, value: str = "$LEPTON_INDEX") -> dict[str, Any]:
 
 
 @contextmanager
-def requests_of(client: lp.Client, renamed: str = "/ends") -> Iterator[list[str]]:
-    """Records the addresses that the client asks for. A server knows no other name for `/ends`."""
+def requests_of(client: lp.Client) -> Iterator[list[str]]:
+    """Records the addresses that the client asks for."""
     seen, transport = [], client._connection._transport
 
     def send(request: Request, timeout: float) -> Response:
         seen.append(request.full_url)
-        request.full_url = request.full_url.replace("/ends?", f"{renamed}?")
         return Transport.open(transport, request, timeout)
 
     with mock.patch.object(transport, "open", send):
@@ -53,14 +52,6 @@ class WaitingTests(FleetTest):
         with requests_of(client) as seen:
             self.assertEqual(7, client.submit(array(1, "$(printf %20000s 7)"))["many"].result(LIMIT))
         self.assertEqual(1, sum("/outputs/" in address for address in seen))
-
-    def test_polls_a_server_without_the_route(self) -> None:
-        client = lp.Client()
-        with requests_of(client, renamed="/unknown") as seen:
-            job = client.submit(array(3))
-            self.assertEqual("Succeeded", job.wait(LIMIT))
-        self.assertEqual([0, 1, 2], [run.result(0) for run in job["many"]])
-        self.assertEqual(1, sum("/ends?" in address for address in seen))
 
 
 class CursorTests(unittest.TestCase):

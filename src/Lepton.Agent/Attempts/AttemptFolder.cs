@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Lepton.Agent.Keeping;
 using Lepton.Linux;
@@ -261,12 +260,12 @@ internal sealed class AttemptFolder(string path)
         }
     }
 
-    /// <summary>How the attempt ended, for whoever did not see it: as its keeper wrote it down, or its guard, or a shim of an earlier release.</summary>
+    /// <summary>How the attempt ended, for whoever did not see it: as its keeper wrote it down, or its guard.</summary>
     public RecordedEnd ReadProcessEnd()
     {
         var lapsed = WholeFile.Line(In("lease")) is not null;
-        if (SessionRecord.ReadEnd(Pid) is { } end) return end with { LeaseRanOut = end.LeaseRanOut || lapsed };
-        return new RecordedEnd(int.TryParse(WholeFile.Line(In("exit")), NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : null, lapsed);
+        var end = SessionRecord.ReadEnd(Pid) ?? default;
+        return end with { LeaseRanOut = end.LeaseRanOut || lapsed };
     }
 
     public static string NameOf(AttemptId attempt) => NameOfId(attempt.ToString());

@@ -10,7 +10,7 @@ internal sealed record TaskView(IReadOnlyList<string> Restored, IReadOnlyList<st
 
     public static TaskView None { get; } = new([], [], null);
 
-    /// <summary>Returns null if the attempt has none, or an agent of 0.5.0 has started it.</summary>
+    /// <summary>Returns null if the attempt has none.</summary>
     public static TaskView? Read(AttemptFolder folder) =>
         File.Exists(FileIn(folder)) ? AgentJson.Read<TaskView>(File.ReadAllText(FileIn(folder))) : null;
 

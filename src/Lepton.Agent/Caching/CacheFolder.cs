@@ -27,8 +27,6 @@ internal sealed class CacheFolder(string stateFolder, string boot)
     /// <summary>What earlier agents have left and can be trusted, the least recently used first.</summary>
     public List<CacheEntry> Recover()
     {
-        // Earlier releases kept the archives of code folders there.
-        Delete(Path.Combine(stateFolder, "files"));
         if (!Directory.Exists(Root)) return [];
         Delete(Trash);
         var isSameBoot = WholeFile.Line(BootFile) == boot;

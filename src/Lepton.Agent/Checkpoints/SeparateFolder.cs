@@ -109,7 +109,7 @@ internal sealed partial class SeparateFolder(
         catch (Exception failure) when (CheckpointSet.IsFault(failure)
             || failure is StoreUnavailableException or InvalidOperationException or OperationCanceledException)
         {
-            // The region is away or of 0.4.0. Whoever merges the members' sets applies the same rules.
+            // The region is away or has refused. Whoever merges the members' sets applies the same rules.
         }
     }
 

@@ -14,10 +14,10 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The attempt's mark in the container's processes; null: an agent of 0.2.0 made it.</summary>
+    /// <summary>The attempt's mark in the container's processes; null: it belongs to no attempt.</summary>
     public string? Mark { get; init; }
 
-    /// <summary>The daemon that ran when it was made; null: an agent of 0.2.0 made it.</summary>
+    /// <summary>The daemon that ran when it was made; null: none is followed.</summary>
     public EngineDaemon? Daemon { get; init; }
 
     /// <summary>As the engine names it; unlike the names of all other attempts.</summary>
@@ -36,7 +36,7 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     {
         var signal = Path.Combine(folder.Path, SignalScript.Name);
         var remove = string.Join(' ', RemoveCommand().Prepend(Program).Select(Quoted));
-        if (Mark is not null) WholeFile.Write(signal, SignalScript.Of(Quoted(Mark)));
+        WholeFile.Write(signal, SignalScript.Of(Quoted(Mark!)));
         WholeFile.Write(
             folder.KillScript, $"exec </dev/null >/dev/null 2>&1\n/bin/sh {Quoted(signal)} KILL\nexec {remove}\n");
         WholeFile.Write(Path.Combine(folder.Path, PauseMark.ScriptName), PauseScript.Of(Quoted(Program), Quoted(Name)));
@@ -70,10 +70,9 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
 
     /// <summary>Pauses the container by its <see cref="PauseScript"/>.</summary>
     /// <param name="client">The process group of the engine's client.</param>
-    public async Task Pause(AttemptFolder folder, int client)
+    public static async Task Pause(AttemptFolder folder, int client)
     {
         var script = Path.Combine(folder.Path, PauseMark.ScriptName);
-        if (!File.Exists(script)) Note(folder);     // An agent of 0.1.0 wrote no such script.
         await EngineCall.Run("/bin/sh", [script, Keeping.Frame.Text(client)], s_limit, CancellationToken.None);
     }
 

@@ -4,8 +4,8 @@ using Lepton.Model;
 namespace Lepton.Agent.Gangs;
 
 /// <summary>
-/// The time that a region needs to stop a gang that has lost a member. A failed member waits for it only if its job
-/// cannot judge the failure: the owner is of 0.2.0, or the first member's checkpoint is damaged.
+/// The time that a region needs to stop a gang that has lost a member. A member waits for it only if it cannot start
+/// because of the first one, as its job cannot judge that failure.
 /// </summary>
 internal static class GangNews
 {

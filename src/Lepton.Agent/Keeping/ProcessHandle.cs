@@ -3,40 +3,36 @@ using Lepton.Model;
 
 namespace Lepton.Agent.Keeping;
 
-/// <summary>
-/// A session that is followed from outside: of a shim of an earlier release, which ends its session itself, or of a keeper that is gone, whose
-/// tasks are to end.
-/// </summary>
+/// <summary>A session whose keeper is gone. It is followed from outside, and its task is to end.</summary>
 internal sealed class ProcessHandle : IAttemptProcess
 {
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(50);
 
-    private readonly bool _isShim;
     private readonly StopSignal _stopSignal = new();
     private volatile bool _isKilled;
 
-    private ProcessHandle(ProcessIdentity identity, Task exited, bool isShim)
+    private ProcessHandle(ProcessIdentity identity, Task exited)
     {
-        (Identity, _isShim) = (identity, isShim);
-        Exited = isShim || exited.IsCompleted ? exited : GroupEmpty(exited);
+        Identity = identity;
+        Exited = exited.IsCompleted ? exited : GroupEmpty(exited);
     }
 
     public ProcessIdentity Identity { get; }
 
-    /// <summary>Completes when the shim has ended, or everybody in the group; who left it may still live then, see <see cref="TreeSweeper"/>.</summary>
+    /// <summary>Completes when everybody in the group has ended; who left it may still live then, see <see cref="TreeSweeper"/>.</summary>
     public Task Exited { get; private set; }
 
     public RecordedEnd? End => null;
 
     /// <summary>Follows a process by its identity. One that is not there any more has exited.</summary>
-    public static ProcessHandle Follow(ProcessIdentity identity, IExitWatch watch, bool isShim)
+    public static ProcessHandle Follow(ProcessIdentity identity, IExitWatch watch)
     {
         var pidfd = Native.OpenPidfd(identity.Pid);
         // Looked at after the pidfd is open: what is alive and right now is what the pidfd stands for.
         var alive = ProcStat.Read(identity.Pid) is { IsLiving: true } stat && stat.StartTicks == identity.StartTicks;
-        if (alive) return new ProcessHandle(identity, watch.Watch(identity, pidfd), isShim);
+        if (alive) return new ProcessHandle(identity, watch.Watch(identity, pidfd));
         if (pidfd is { } unused) Native.Close(unused);
-        return new ProcessHandle(identity, Task.CompletedTask, isShim);
+        return Ended(identity);
     }
 
     /// <summary>Follows a task whose keeper is gone, keeps what it still prints, and asks it to end.</summary>
@@ -46,26 +42,22 @@ internal sealed class ProcessHandle : IAttemptProcess
         var pipe = folder is null
             ? null
             : LogPump.Shared.Follow(LogPipe.TakeOver(folder, new Bars.BarFilter(folder, Native.BootTime).Take));
-        var process = Follow(identity, watch, isShim: false);
+        var process = Follow(identity, watch);
         BackgroundTask.Observe(process.AskUnlessPaused(folder is null ? null : new PauseMark(folder), grace));
         process.Exited = process.Exited.ContinueWith(_ => LogPump.Shared.Finish(pipe), TaskScheduler.Default);
         return process;
     }
 
     /// <summary>A process that is known to be gone.</summary>
-    public static ProcessHandle Ended(ProcessIdentity identity) => new(identity, Task.CompletedTask, isShim: true);
+    public static ProcessHandle Ended(ProcessIdentity identity) => new(identity, Task.CompletedTask);
 
     public void Stop(TimeSpan grace, bool ask)
     {
-        if (ask && grace > TimeSpan.Zero && !_isShim)
+        if (ask && grace > TimeSpan.Zero && !Exited.IsCompleted)
         {
-            if (!Exited.IsCompleted) _stopSignal.Send(Identity.Pid, group: Identity.Pid, session: Identity.Pid);
+            _stopSignal.Send(Identity.Pid, group: Identity.Pid, session: Identity.Pid);
         }
-        else if (ask && grace > TimeSpan.Zero)
-        {
-            SignalGroup(Native.SigTerm);
-            SignalGroup(Native.SigCont);        // a stopped process gets its SIGTERM only when it goes on
-        }
+
         BackgroundTask.Observe(KillAfter(grace));
     }
 
@@ -79,18 +71,9 @@ internal sealed class ProcessHandle : IAttemptProcess
     private async Task KillAfter(TimeSpan grace)
     {
         if (grace > TimeSpan.Zero) await TaskWait.EndsWithin(Exited, grace);
-        SignalGroup(Native.SigKill);
+        if (!Exited.IsCompleted) Native.Kill(-Identity.Pid, Native.SigKill);
         _isKilled = true;
     }
-
-    /// <summary>
-    /// Signals the group of the leader: the command and what it started, as long as they did not leave it. In the first moment of its life
-    /// a shim has no group yet, and no command: then it is signalled alone.
-    /// </summary>
-    private bool SignalGroup(int signal) =>
-        !Exited.IsCompleted
-        && (!_isShim || (ProcStat.Read(Identity.Pid) is { } stat && stat.StartTicks == Identity.StartTicks))
-        && (Native.Kill(-Identity.Pid, signal) || (_isShim && Native.Kill(Identity.Pid, signal)));
 
     /// <summary>Its number stays the group's for as long as anybody is in it.</summary>
     private async Task GroupEmpty(Task leader)

@@ -51,7 +51,7 @@ internal static class SessionRecord
         Native.Close(fd);
     }
 
-    /// <summary>Null while it is not over, or when it was started by a shim, which keeps other files.</summary>
+    /// <summary>Null while it is not over.</summary>
     public static RecordedEnd? ReadEnd(string path)
     {
         if (!File.Exists(path)) return null;
@@ -63,7 +63,4 @@ internal static class SessionRecord
             OthersEndedInOrder = lines[2].Contains(Orderly, StringComparison.Ordinal),
         };
     }
-
-    /// <summary>Was the attempt started by a keeper? False: by a shim of an earlier release.</summary>
-    public static bool IsKept(string path) => File.Exists(path) && File.ReadAllText(path).Split('\n').Length >= 3;
 }

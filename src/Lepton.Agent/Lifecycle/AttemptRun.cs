@@ -397,9 +397,7 @@ internal sealed class AttemptRun(
         var end = isStopped ? Stopped(exit, startedAt) : EndWith(seen.Cause, exit, seen.Message);
         end = await hooks.Ended(end, new EndedExecution(seen, startedAt, _tookTheDisk), leaving);
         if (end.Cause == AttemptEndCause.ExitNonZero && EndsGang == false) await IsStoppedWithin(s_lastExit);
-        var waits = end.Cause == AttemptEndCause.ExitNonZero && assignment.Run.Gang is { IsJudgedByJob: false };
-        if (waits && await IsStoppedWithin(gangNews())) end = Stopped(exit, startedAt);
-        else if (assignment.Run.Gang is { }) end = end with { LastLines = folder.Masked(ExitText.EndOf(folder.Log)) };
+        if (assignment.Run.Gang is { }) end = end with { LastLines = folder.Masked(ExitText.EndOf(folder.Log)) };
         end = end with { StartedAt = startedAt, Metrics = monitor.Metrics.Values };
         if (monitor.IsMpiAlone) end = end with { Message = Joined(end.Message, MpiAlone.Note) };
         return exit == 0 ? end : end with { LogQuote = ExitText.QuoteIn(folder.Masked(end.Message), folder.Log) };

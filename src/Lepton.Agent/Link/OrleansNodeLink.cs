@@ -69,10 +69,6 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
             var client = _host.Services.GetRequiredService<IClusterClient>();
             return await client.GetGrain<IFleetGrain>(0).Key().WaitAsync(s_answerWithin, cancel);
         }
-        catch (ArgumentException)
-        {
-            return null;        // a region of an earlier release knows no such grain: nobody signs in there
-        }
         catch (Exception silent) when (!cancel.IsCancellationRequested && Words(silent) is { } why)
         {
             throw new IOException(why, silent);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using System.Text;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
 using Lepton.Linux;
@@ -82,7 +81,6 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
                 var there = await data.AppendLog(attempt, start + _shift, buffer.AsMemory(0, read), gap, cancel);
                 _before = there == start + _shift + read ? buffer[Math.Max(0, read - Recognised)..read] : [];
                 if (there > start + _shift) Arrived(there - _shift, gap);
-                else if (gap && there >= _position + _shift) await SayInWords(there, cancel);
                 else GoBack(there);
                 GiveBack(file);
             }
@@ -210,21 +208,6 @@ internal sealed class LogShipper(AttemptId attempt, string path, IRegionData dat
     {
         var ahead = _leftOut is { } range ? range.To - Math.Max(range.From, _position) : 0;
         return Math.Max(0, length - _position - ahead);
-    }
-
-    /// <summary>
-    /// A region of an earlier release knows no gaps: there a line of the log takes the place of what is left out.
-    /// </summary>
-    private async Task SayInWords(long there, CancellationToken cancel)
-    {
-        var (from, to) = _leftOut!.Value;
-        var words = string.Create(
-            CultureInfo.InvariantCulture,
-            $"\n[lepton: {to - from} bytes {LogMarks.Gap} are left out here: too much was waiting]\n");
-        there = await data.AppendLog(attempt, there, Encoding.ASCII.GetBytes(words), false, cancel);
-        (_shift, _position, _leftOut) = (there - to, to, null);
-        _givenBack = Math.Max(_givenBack, to);
-        SaveState();
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Lepton.Agent.Metrics;
 /// Of a long series fewer and fewer values are kept, evenly: the first <see cref="Whole"/>, then each second of as many,
 /// then each fourth. So a task that reports without end fills neither disk nor region.
 /// A line that begins with '=' in place of the time holds a last value that is no point of a curve. One that begins
-/// with '>' renames a curve. Older regions skip both.
+/// with '>' renames a curve.
 /// </remarks>
 internal sealed class SeriesFile(string path)
 {

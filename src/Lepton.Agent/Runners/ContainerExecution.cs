@@ -62,7 +62,7 @@ internal sealed class ContainerExecution(
         return end with { ChildrenEndedInOrder = stop.HasSaved && ExitText.SignalOf(end.ExitCode) == Native.SigTerm };
     }
 
-    protected override Task Freeze() => container.Pause(Folder, Session.Pid);
+    protected override Task Freeze() => AttemptContainer.Pause(Folder, Session.Pid);
 
     protected override Task<bool> Thaw() => container.Resume(Folder);
 

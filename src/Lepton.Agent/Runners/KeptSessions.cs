@@ -30,10 +30,8 @@ internal sealed class KeptSessions(Keepers keepers, ExitWatch exits, DeadlineFil
         var isMarked = !Wrappers.IsApptainer(identity.Pid);
         if (!identity.Lives(assignment.Attempt, isMarked)) return ProcessHandle.Ended(identity);
 
-        // Without its keeper nobody would learn the exit code, so the task is asked to end. A shim still records it.
-        return SessionRecord.IsKept(folder.Pid)
-            ? ProcessHandle.EndWithoutKeeper(identity, exits, folder.Path, assignment.Run.Template.Grace)
-            : ProcessHandle.Follow(identity, exits, isShim: true);
+        // Without its keeper nobody would learn the exit code, so the task is asked to end.
+        return ProcessHandle.EndWithoutKeeper(identity, exits, folder.Path, assignment.Run.Template.Grace);
     }
 
     /// <summary>

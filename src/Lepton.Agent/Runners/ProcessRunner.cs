@@ -46,7 +46,6 @@ internal sealed class ProcessRunner(
     public IExecution? Find(Assignment assignment, AttemptFolder folder)
     {
         if (sessions.Find(assignment, folder) is not { } process) return null;
-        cgroups?.Adopt(assignment.Attempt, limits.Of(assignment));
         confinement?.Adopt(assignment);
         return Execution(assignment, folder, process, null);
     }

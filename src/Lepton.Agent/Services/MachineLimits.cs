@@ -35,7 +35,7 @@ internal sealed partial class MachineLimits(AgentOptions options, ILogger log) :
         if (own is not null)
         {
             var unit = OwnUnit.Of(own[CgroupTree.Root.Length..]);
-            if (Systemd.Runs && Environment.IsPrivilegedProcess) why = await OpenScope(own, unit);
+            if (Systemd.Runs && Environment.IsPrivilegedProcess) why = await OpenScope(unit);
             else if (await IsDelegated(own, unit)) (Cgroups, why) = CgroupTree.Open(CgroupTree.Root, text);
             else why = $"{own} is not delegated to this agent. Run it as root under systemd, or with Delegate=yes";
         }
@@ -80,14 +80,14 @@ internal sealed partial class MachineLimits(AgentOptions options, ILogger log) :
         ? unit is null || await Systemd.Show(unit.Name, "Delegate", unit.IsOfUser) == "yes"
         : own == CgroupTree.Root || Console.IsInputRedirected;
 
-    private async Task<string> OpenScope(string own, OwnUnit? unit)
+    private async Task<string> OpenScope(OwnUnit? unit)
     {
         var given = options.IsMemoryGiven ? Capacity.MemoryBytes : (long?)null;
         _memory = MemoryReserve.Of(MachineMemory.Bytes(), given, MemoryReserve.HasOfferedAll(options.StateFolder));
         _scope = new TaskScope(options.StateFolder, unit);
         try
         {
-            Cgroups = await Prepare(_scope) with { Earlier = CgroupTree.In(own), ResetsOomScore = LowerOomScore() };
+            Cgroups = await Prepare(_scope) with { ResetsOomScore = LowerOomScore() };
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {

@@ -100,7 +100,7 @@ internal sealed class SessionPlanner(
         var setting = (workload is null ? TaskSetting.Read(folder) : TaskSetting.Of(workload))
             ?? throw new SessionRefusedException(
                 $"The agent that started {assignment.Attempt.Task} left no record of its variables and its user.",
-                "It may have been of a release without sessions. Tasks that start from now on have them.");
+                "Tasks that start from now on have one.");
         var all = new Dictionary<string, string>(setting.Variables, StringComparer.Ordinal);
         foreach (var (name, value) in (workload?.Secrets ?? await Secrets(cancel)).Concat(own)) all[name] = value;
 

@@ -6,8 +6,8 @@ using Lepton.Model;
 namespace Lepton.Agent.Teams;
 
 /// <summary>
-/// Holds every attempt to the way in which this agent keeps teams apart. The region does so too, but one of
-/// version 0.1.0 knows nothing of it.
+/// Holds every attempt to the way in which this agent keeps teams apart. The region does so too, but only by
+/// what the agent has reported so far.
 /// </summary>
 internal sealed class TeamGate(ImmutableArray<TenantId> only, TeamIsolation isolation, TeamUsers? users)
 {

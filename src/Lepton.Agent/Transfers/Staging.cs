@@ -47,16 +47,14 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
     /// <summary>Secrets of the task, by the variable that each becomes.</summary>
     public async Task<IReadOnlyDictionary<string, string>> Secrets(Assignment assignment, CancellationToken cancel)
     {
-        var usesGangKey = assignment.GangTakesKey && BatchScripts.NeedsKey(assignment.Run);
-        if (!usesGangKey && assignment.Run.Template.Secrets is not { Count: > 0 })
+        if (!BatchScripts.NeedsKey(assignment.Run) && assignment.Run.Template.Secrets is not { Count: > 0 })
         {
             return new Dictionary<string, string>();
         }
 
         try
         {
-            var secrets = await Patience.Try(Limit, c => data.Secrets(assignment.Attempt, c), cancel);
-            return usesGangKey ? secrets : secrets.Where(pair => pair.Key != BatchScripts.KeyVariable).ToDictionary();
+            return await Patience.Try(Limit, c => data.Secrets(assignment.Attempt, c), cancel);
         }
         catch (StoreUnavailableException away)
         {

@@ -130,7 +130,7 @@ internal sealed class TunnelDialer : IAsyncDisposable
             if (silos.Length > 0) lock (_gate) _silos = silos;
             if (answer.StatusCode != HttpStatusCode.SwitchingProtocols || silos.Length == 0)
             {
-                // A silo of an earlier release answers 404. The heartbeats report every other trouble.
+                // The heartbeats report the trouble.
                 TunnelEvents.NotOpened(_log, address, answer.ReasonPhrase);
                 answer.Dispose();
                 return (int)answer.StatusCode >= 500 ? s_pauseWhenAway : s_pauseWhenRefused;

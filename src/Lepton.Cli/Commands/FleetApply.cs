@@ -58,7 +58,7 @@ internal static class FleetApply
             foreach (var warning in change.Warnings) context.Print.Warn(warning);
             return change.Warnings.IsEmpty;
         }
-        catch (Exception refused) when (refused is LeptonException or NotSupportedException)
+        catch (LeptonException refused)
         {
             context.Print.Warn($"Regions that return or join will not get these settings: {refused.Message}");
             return false;

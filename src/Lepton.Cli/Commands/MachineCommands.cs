@@ -42,7 +42,7 @@ internal static class MachineCommands
                 Print(context, made, made.InstallCommand ?? throw LeptonException.Of(
                     ProblemCodes.Conflict,
                     noRelease,
-                    "Run the region from a release archive or .deb of 0.3.0 or later, "
+                    "Run the region from a release archive or .deb, "
                     + "or copy the archive of its version into the folder 'releases' of its dataFolder."));
                 return ExitCodes.Done;
             }

@@ -12,7 +12,8 @@ internal static class QueueTotalsTable
 
     public static async Task Print(CommandContext context)
     {
-        if (await Read(context) is not { Items.IsEmpty: false } page) return;
+        if (context.Lepton is not HttpLepton http) return;
+        if (await http.ListQueueTotalsAsync(context.Cancel) is not { Items.IsEmpty: false } page) return;
         var grid = new Grid(["QUEUE", "OF", "GUARANTEED", "USED", "BORROWED", "WAITING", "USED, PAST 24H"])
         {
             Titles = [("OF", "RESOURCE")],
@@ -26,19 +27,6 @@ internal static class QueueTotalsTable
 
         context.Print.Table(grid);
         context.Print.Line("");
-    }
-
-    /// <summary>Null from a server of 0.3.0, which has no totals.</summary>
-    private static async Task<Page<QueueTotals>?> Read(CommandContext context)
-    {
-        try
-        {
-            return context.Lepton is HttpLepton http ? await http.ListQueueTotalsAsync(context.Cancel) : null;
-        }
-        catch (LeptonException error) when (error.Code == ProblemCodes.NotFound)
-        {
-            return null;
-        }
     }
 
     /// <summary>One bar for each hour, against the quota or a higher peak. A dot is an hour without samples.</summary>

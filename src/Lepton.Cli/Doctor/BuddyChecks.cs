@@ -36,12 +36,6 @@ internal static class BuddyChecks
             }
         }
 
-        foreach (var old in regions.Where(region => region.SupportsBuddies == false))
-        {
-            yield return Finding.Warn(
-                Check, $"the silo of {old.Region} is of an earlier version: no new job gets a copy", "Upgrade it.");
-        }
-
         var plain = regions.Where(r => r.PlainJobs > 0).Select(r => $"{r.PlainJobs} in {r.Region}").ToList();
         if (plain.Count == 0) yield break;
         yield return Finding.Ok(Check, $"live plain jobs, in one region only: {string.Join(", ", plain)}");

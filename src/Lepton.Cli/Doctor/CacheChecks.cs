@@ -12,7 +12,7 @@ internal static class CacheChecks
         {
             return Of((await lepton.ListDataSetsAsync(null, cancel)).Items);
         }
-        catch (Exception old) when (old is NotSupportedException or LeptonException { Problem.Status: 403 or 404 })
+        catch (LeptonException refused) when (refused.Problem.Status == 403)
         {
             return [];
         }

@@ -44,7 +44,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var asked = time.GetUtcNow();
             var regions = (await lepton.ListRegionsAsync(cancel)).Items;
             var answered = time.GetUtcNow();
-            var pools = await PoolChecks.Pools(lepton, cancel);
+            var pools = (await lepton.ListPoolsAsync(null, cancel)).Items;
             foreach (var region in regions)
             {
                 var hasPools = pools.Any(pool => pool.Region == region.Region);
@@ -115,7 +115,6 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         _ => Finding.Ok("regions", $"{regions} regions: a majority is left when one is lost"),
     };
 
-    /// <summary>Servers of the first release know no voters but their regions.</summary>
     private async Task<(int Voters, List<Finding> Found)> Coordinator(
         ImmutableArray<RegionDetail> all, CancellationToken cancel)
     {
@@ -124,10 +123,6 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         try
         {
             told = await lepton.GetRebalancingAsync(cancel);
-        }
-        catch (LeptonException old) when (old.Code == ProblemCodes.NotFound)
-        {
-            return (regions, [Voters(regions, regions)]);
         }
         catch (LeptonException unanswered)
         {

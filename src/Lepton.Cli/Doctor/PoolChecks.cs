@@ -1,5 +1,4 @@
 using Lepton.Cli.Output;
-using Lepton.Client;
 using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Doctor;
@@ -8,19 +7,6 @@ namespace Lepton.Cli.Doctor;
 internal static class PoolChecks
 {
     private const string Check = "pool";
-
-    /// <summary>A server of an earlier version has no pools.</summary>
-    public static async Task<IReadOnlyList<PoolDetail>> Pools(ILepton lepton, CancellationToken cancel)
-    {
-        try
-        {
-            return (await lepton.ListPoolsAsync(null, cancel)).Items;
-        }
-        catch (LeptonException old) when (old.Code == ProblemCodes.NotFound)
-        {
-            return [];
-        }
-    }
 
     public static IEnumerable<Finding> All(IEnumerable<PoolDetail> pools) => pools.SelectMany(pool => pool.Problems
         .Select(problem => Finding.Warn(Check, problem.Message, problem.Advice))

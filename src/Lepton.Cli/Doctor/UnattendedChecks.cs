@@ -32,7 +32,7 @@ internal static class UnattendedChecks
         {
             return await ask();
         }
-        catch (Exception refused) when (refused is LeptonException { Problem.Status: < 500 } or NotSupportedException)
+        catch (LeptonException refused) when (refused.Problem.Status < 500)
         {
             return null;
         }

@@ -123,8 +123,8 @@ internal sealed class AgentService(string root, Func<IReadOnlyList<string>, Task
     {
         await Run([["daemon-reload"], ["enable", "--no-reload", Name], ["stop", Name]]);
 
-        // An agent of 0.2.0 hands the controllers of the service's cgroup down to its tasks. The kernel lets no new
-        // agent into that cgroup until they are taken back.
+        // Without DelegateSubgroup, an agent without root hands the controllers of the service's own cgroup down to
+        // its tasks. The kernel lets no new agent into that cgroup until they are taken back.
         var state = await Show();
         if (state["ControlGroup"].Any() && !state["DelegateSubgroup"].Any())
         {

@@ -19,8 +19,8 @@ internal static class GoodputLines
         }
         catch (LeptonException e)
         {
-            // A region of 0.2.0 has no goodput, which is not worth a note in every status.
-            if (e.Code is ProblemCodes.NotFound or ProblemCodes.Conflict) return;
+            // The job has been deleted since its status was read.
+            if (e.Code == ProblemCodes.NotFound) return;
             context.Print.Note($"goodput is unavailable: {e.Message}");
         }
     }

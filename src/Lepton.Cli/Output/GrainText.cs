@@ -19,7 +19,6 @@ internal sealed class GrainText(Printer print, DateTimeOffset now)
             Write(table);
         }
 
-        if (grain.Tables is null) print.Note($"{grain.Region} is of an older version, and shows only raw state.");
         if (only is null) print.Note("\nAdd -o yaml for the raw state.");
     }
 

@@ -53,16 +53,6 @@ internal static class HoldingWords
         }
     }
 
-    /// <summary>A server of an earlier version has no holdings.</summary>
-    public static async Task<IReadOnlyList<HoldingDetail>> Holdings(this ILepton lepton, CancellationToken cancel)
-    {
-        try
-        {
-            return (await lepton.ListHoldingsAsync(cancel)).Items;
-        }
-        catch (LeptonException old) when (old.Code == ProblemCodes.NotFound)
-        {
-            return [];
-        }
-    }
+    public static async Task<IReadOnlyList<HoldingDetail>> Holdings(this ILepton lepton, CancellationToken cancel) =>
+        (await lepton.ListHoldingsAsync(cancel)).Items;
 }

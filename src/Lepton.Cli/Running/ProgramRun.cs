@@ -139,18 +139,10 @@ internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
     }
 
     /// <summary>The last line has just been printed.</summary>
-    private static string? WithoutEcho(TaskDetail task)
-    {
-        if (task.Message is not { } message) return null;
-        if (task.Attempts is [.., { LogQuote: { Length: > 0 } quote }])
-        {
-            return message.Replace(quote, "", StringComparison.Ordinal);
-        }
-
-        // Version 0.2.0 does not say where the quote ends, so it stays if a remark may follow it.
-        return message.Split(LogMarks.Quote, 2) is [var cause, var rest]
-            && rest.Split(["; ", ". "], StringSplitOptions.None).Length == 1 ? cause : message;
-    }
+    private static string? WithoutEcho(TaskDetail task) =>
+        task.Attempts is [.., { LogQuote: { Length: > 0 } quote }]
+            ? task.Message?.Replace(quote, "", StringComparison.Ordinal)
+            : task.Message;
 
     /// <summary>A code other than 0 is the program's. What failed without one is told in words.</summary>
     private int ExitOf(CommandContext context, TaskDetail task)

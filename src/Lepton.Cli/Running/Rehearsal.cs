@@ -74,10 +74,8 @@ internal sealed class Rehearsal(CommandContext context, SubmitAccepted job)
         }
         catch (LeptonException e)
         {
-            var isOld = e.Code is ProblemCodes.BadParameter or ProblemCodes.Conflict;
             new ErrorPrinter(context.Terminal, verbose: false).Print(
-                $"{job.Job} continues without a rehearsal: {e.Message}",
-                isOld ? "Upgrade its region if that runs 0.4.0." : e.Problem.Hint);
+                $"{job.Job} continues without a rehearsal: {e.Message}", e.Problem.Hint);
             return ExitCodes.Of(e);
         }
     }

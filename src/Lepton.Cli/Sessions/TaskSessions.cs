@@ -87,19 +87,6 @@ internal sealed class TaskSessions(CommandContext context, TaskDetail task)
     private async Task<SessionSocket> Open(string route, CancellationToken cancel)
     {
         var path = $"api/v1/tasks/{task.Job}/{task.Index}/{route}";
-        try
-        {
-            return new SessionSocket(await context.WebSockets.Open(path, SessionSocket.KeepAlive, cancel));
-        }
-        catch (LeptonException unknown) when (unknown.Code == ProblemCodes.NotFound)
-        {
-            // This throws if the task is missing. Otherwise the route is.
-            await context.Lepton.GetTaskAsync(task.Id, cancel);
-            throw LeptonException.Of(
-                ProblemCodes.Conflict,
-                $"This server, or region {task.Region}, is of a release without sessions in tasks.",
-                "Upgrade its silos and agents. `lepton version` shows the release of a server.",
-                inner: unknown);
-        }
+        return new SessionSocket(await context.WebSockets.Open(path, SessionSocket.KeepAlive, cancel));
     }
 }

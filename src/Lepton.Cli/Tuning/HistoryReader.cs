@@ -21,8 +21,7 @@ internal sealed class HistoryReader(CommandContext context, string region)
     {
         // The region has no call that reads its settings. A dry run that changes nothing tells them.
         var file = $"region: \"{region}\"\n";
-        var scheduling = (await _lepton.ApplySettingsAsync(file, dryRun: true, cancel)).Scheduling
-            ?? throw new UsageException($"{region} does not tell its settings.", "Upgrade its silo to 0.2.0.");
+        var scheduling = (await _lepton.ApplySettingsAsync(file, dryRun: true, cancel)).Scheduling!;
         var reset = await _lepton.ApplySettingsAsync(file + "planning: {}\n", dryRun: true, cancel);
         var filter = new NodeFilter { Region = region, Limit = ListLimits.Longest };
         var nodes = All(at => _lepton.ListNodesAsync(filter with { Cursor = at }, cancel));

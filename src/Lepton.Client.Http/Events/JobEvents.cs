@@ -65,7 +65,7 @@ public static class JobEvents
                 reads.Remove(region, out var done);
                 if (done!.Exception?.InnerException is LeptonException { Code: ProblemCodes.NotFound } missing)
                 {
-                    // The region has left the fleet, or runs a release without these events.
+                    // The region has left the fleet.
                     if (!lacking.Add(region)) continue;
                     if (cursor.Places.Count > 1) cursor = cursor with { Places = cursor.Places.Remove(region) };
                     yield return Gap(cursor, region, time.GetUtcNow(), missing);

@@ -51,7 +51,7 @@ internal sealed class EndWait(ILepton lepton, TimeProvider time)
         }
         catch (Exception e) when (e is LeptonException or NotSupportedException)
         {
-            // A server of 0.2.0 lacks the call, and a short timeout or a proxy may cut it.
+            // A short timeout or a proxy may cut the call.
             _polls = true;
             return false;
         }

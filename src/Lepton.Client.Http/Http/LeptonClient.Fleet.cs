@@ -243,22 +243,13 @@ public abstract partial class LeptonClient
             LeptonJson.Default.GrainDetail,
             cancel);
 
-    public async Task<GrainDetail> InspectGrainAsync(
+    public Task<GrainDetail> InspectGrainAsync(
         string kind, string key, GrainQuery query, CancellationToken cancel = default)
     {
         var path = new Query($"api/v1/grains/{Uri.EscapeDataString(kind)}/{Query.Segments(key)}")
             .With("inspect", true).With("region", query.Region).With("table", query.Table)
             .With("offset", query.Offset).With("limit", query.Limit);
-        try
-        {
-            return await Get(path.ToString(), LeptonJson.Default.GrainDetail, cancel).ConfigureAwait(false);
-        }
-        catch (LeptonException e) when (e.Code == ProblemCodes.BadParameter && query is { Table: null, Offset: 0 }
-            && query.Limit is > 0 and <= ListLimits.Longest)
-        {
-            // A server of 0.5.0 refuses the parameters. Any other fault is in the kind or key, and shows again.
-            return await GetGrainAsync(kind, key, query.Region, cancel).ConfigureAwait(false);
-        }
+        return Get(path.ToString(), LeptonJson.Default.GrainDetail, cancel);
     }
 
     public Task<ServerVersion> GetVersionAsync(CancellationToken cancel = default) =>

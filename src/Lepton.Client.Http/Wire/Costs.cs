@@ -130,10 +130,10 @@ public sealed record Feedback
     /// <summary>Newest first.</summary>
     public required ImmutableArray<FeedbackRun> Points { get; init; }
 
-    /// <summary>Estimated and actual start times. Absent if a region's version does not report them.</summary>
+    /// <summary>Estimated and actual start times.</summary>
     public StartFeedback? Starts { get; init; }
 
-    /// <summary>Predicted and measured speeds. A region of 0.2.0 reports none.</summary>
+    /// <summary>Predicted and measured speeds.</summary>
     public SpeedFeedback? Speeds { get; init; }
 
     /// <summary>Quoted and actual costs. Absent if no job with a quote has succeeded in the period.</summary>

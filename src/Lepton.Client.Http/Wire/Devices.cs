@@ -58,7 +58,7 @@ public sealed record DeviceDetail
     /// <summary>Generation of a CUDA device: <c>9.0</c>.</summary>
     public string? ComputeCapability { get; init; }
 
-    /// <summary>One of <see cref="DeviceUses"/>; absent: its region is of an earlier version.</summary>
+    /// <summary>One of <see cref="DeviceUses"/>.</summary>
     public string? Use { get; init; }
 
     /// <summary>Its latest metrics; absent if there are none.</summary>

@@ -72,7 +72,7 @@ public sealed record RegionDetail
     /// <summary>Nodes that have to be empty for a repair and that the region does not empty by itself, and why. Absent: there are none.</summary>
     public string? RepairNotice { get; init; }
 
-    /// <summary>Absent: it has no https address, does not answer, or is of version 0.1.0.</summary>
+    /// <summary>Absent: it has no https address, or does not answer.</summary>
     public CertificateDetail? Certificate { get; init; }
 
     /// <summary>The buddies that its region file names. Absent: none.</summary>
@@ -191,16 +191,13 @@ public sealed record NodeDetail
     /// <summary>Why it cannot do all of its work; absent: it reports nothing.</summary>
     public ImmutableArray<NodeConditionDetail>? Conditions { get; init; }
 
-    /// <summary>What its agent can do, by name. Absent if its region is of version 0.1.0.</summary>
+    /// <summary>What its agent can do, by name.</summary>
     public ImmutableArray<string>? Abilities { get; init; }
 
     /// <summary>The only teams whose tasks it takes; absent: all.</summary>
     public ImmutableArray<string>? Teams { get; init; }
 
-    /// <summary>
-    /// How it keeps teams apart: Users (a Unix user for each), Exclusive (one team at a time) or None. Absent if the
-    /// server is of version 0.1.0.
-    /// </summary>
+    /// <summary>How it keeps teams apart: Users (a Unix user for each), Exclusive (one team at a time) or None.</summary>
     public string? TeamIsolation { get; init; }
 
     /// <summary>True if its provider may take it back. Absent: it is no spot node.</summary>
@@ -314,10 +311,10 @@ public sealed record ServerVersion
 
     public required string Runtime { get; init; }
 
-    /// <summary>The regions that the file of this one lists, itself among them; null: the server is of an earlier version.</summary>
+    /// <summary>The regions that the file of this one lists, itself among them.</summary>
     public ImmutableArray<string>? Fleet { get; init; }
 
-    /// <summary>Callers sign in; null: the server is of an earlier version.</summary>
+    /// <summary>Callers sign in.</summary>
     public bool? SignIn { get; init; }
 }
 

@@ -34,7 +34,7 @@ public sealed record GrainDetail
     /// <summary>The holds of an active region; absent for other grains.</summary>
     public ImmutableArray<GrainHold>? Holds { get; init; }
 
-    /// <summary>Present in an inspection, unless the region is of 0.5.0 or older.</summary>
+    /// <summary>Present in an inspection.</summary>
     public ImmutableArray<GrainFact>? Facts { get; init; }
 
     /// <summary>What the grain decides on, and its recent messages. Present when <see cref="Facts"/> is.</summary>

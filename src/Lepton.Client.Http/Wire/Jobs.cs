@@ -24,7 +24,7 @@ public sealed record SubmitAccepted
     /// <summary>Tasks that succeeded there and do not run again.</summary>
     public int? TakenOver { get; init; }
 
-    /// <summary>The tasks of a retry that resume from a checkpoint. Absent if the server is of 0.2.0.</summary>
+    /// <summary>The tasks of a retry that resume from a checkpoint.</summary>
     public int? Resumed { get; init; }
 
     /// <summary>Absent unless the job has a deadline and estimates, and pools could run it on demand.</summary>
@@ -192,7 +192,7 @@ public sealed record JobDetail : JobSummary
     /// <summary>The region that stands in for its owner. Absent: the owner holds it.</summary>
     public string? HeldBy { get; init; }
 
-    /// <summary>The team that submitted it. Absent if its region is of version 0.1.0.</summary>
+    /// <summary>The team that submitted it.</summary>
     public string? Team { get; init; }
 }
 

@@ -15,7 +15,7 @@ public sealed record PlanInputs
     /// <summary>Tasks and gangs that were allowed to move.</summary>
     public required int Most { get; init; }
 
-    /// <summary>The weight λ of each pool's (utilisation − target)². A coordinator of 0.2.0 has none.</summary>
+    /// <summary>The weight λ of each pool's (utilisation − target)².</summary>
     public double? LambdaSeconds { get; init; }
 
     public double? TargetUtilisation { get; init; }

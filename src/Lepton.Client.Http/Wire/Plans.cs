@@ -43,7 +43,7 @@ public sealed record RebalancingDetail
 
     public required double NearlyDoneSeconds { get; init; }
 
-    /// <summary>The weight λ of each pool's (utilisation − target)². A coordinator of 0.2.0 has none.</summary>
+    /// <summary>The weight λ of each pool's (utilisation − target)². Absent in a plan of 0.2.0.</summary>
     public double? LambdaSeconds { get; init; }
 
     public double? TargetUtilisation { get; init; }

@@ -34,7 +34,7 @@ public sealed record QueueDetail
     /// <summary>Why nothing guarantees its quota, or that of its cohort; absent: something does.</summary>
     public string? Warning { get; init; }
 
-    /// <summary>The only teams whose tasks run in it; empty: all. Absent if the region is of version 0.1.0.</summary>
+    /// <summary>The only teams whose tasks run in it; empty: all.</summary>
     public ImmutableArray<string>? Teams { get; init; }
 
     /// <summary><c>fifo</c>, <c>shortestFirst</c> or <c>userTurns</c>.</summary>

@@ -16,7 +16,7 @@ public sealed record SettingsChange
     /// <summary>What is valid and probably not meant, such as a quota that limits nothing. Absent: nothing.</summary>
     public ImmutableArray<string>? Warnings { get; init; }
 
-    /// <summary>The resulting scheduling settings. Only a dry run returns them, since version 0.2.0.</summary>
+    /// <summary>The resulting scheduling settings. Only a dry run returns them.</summary>
     public SchedulingSettings? Scheduling { get; init; }
 }
 

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -74,15 +73,4 @@ def _result(run: dict[str, Any]) -> Result:
     if outputs:
         with contextlib.suppress(FileNotFoundError, LeptonError):
             params.update(_read(outputs.path, "params") or {})
-    ranks = run["ranks"] if "ranks" in run else _ranks_of_older_agent(run, metrics)
-    return Result(run["index"], run["state"], run.get("stoppedEarly", False), params, metrics, outputs, ranks)
-
-
-def _ranks_of_older_agent(run: dict[str, Any], metrics: dict[str, float]) -> dict[str, dict[str, float]]:
-    """An agent of 0.2.0 supplies no ranks, so the values take their place."""
-    finite = {name: value for name, value in metrics.items() if math.isfinite(value)}
-    if run["state"] != "Succeeded" or any("loss" in name.lower() for name in metrics.keys() - finite.keys()):
-        return {}
-    signs = {"minimize": 1, "maximize": -1}
-    is_stopped = run.get("stoppedEarly", False)
-    return {goal: {k: math.inf if is_stopped else sign * v for k, v in finite.items()} for goal, sign in signs.items()}
+    return Result(run["index"], run["state"], run.get("stoppedEarly", False), params, metrics, outputs, run["ranks"])

@@ -9,7 +9,6 @@ from typing import Any
 
 from ._errors import LeptonError
 from ._http import Connection, Json
-from ._logs import ENDED
 from ._run import Run
 from ._values import RESULT_FILE
 
@@ -37,10 +36,8 @@ class Watch(threading.Thread):
         self._connection, self._job = connection, job
         self._open = {run.id: run for run in runs}
         self._route = f"/api/v1/jobs/{job}"
-        self._has_ends = True
         self._cursor: str | None = None
         self._pause = 0.1
-        self._listed = 0
         self._explained: str | None = None
         self._explain_at = time.monotonic() + _EXPLAIN_SECONDS
 
@@ -48,7 +45,7 @@ class Watch(threading.Thread):
         is_cut_off = False
         while self._open or self.state not in JOB_ENDED:
             try:
-                may_go_on = self._read_ends() if self._has_ends else self._poll()
+                may_go_on = self._read_ends()
                 is_cut_off = False
             except Exception as error:
                 if not (isinstance(error, LeptonError) and error.is_transient):
@@ -65,16 +62,9 @@ class Watch(threading.Thread):
 
     def _read_ends(self) -> bool:
         """Returns whether the next call may follow at once."""
-        try:
-            with _long_poll() as seconds:
-                query = {"cursor": self._cursor, "limit": _PAGE, "inline": RESULT_FILE}
-                page = self._connection.wait_for(f"{self._route}/ends", seconds, **query)
-        except LeptonError as error:
-            if error.status != 404:
-                raise
-            # A server of 0.2.0 lacks the route. If the job is gone instead, the poll says so.
-            self._has_ends = False
-            return True
+        with _long_poll() as seconds:
+            query = {"cursor": self._cursor, "limit": _PAGE, "inline": RESULT_FILE}
+            page = self._connection.wait_for(f"{self._route}/ends", seconds, **query)
         for task in page["items"]:
             self._settle(task["id"], *_given(task, page["contents"]))
         # The cursor moves only now, so a failure above loses no end.
@@ -88,19 +78,7 @@ class Watch(threading.Thread):
             time.sleep(min(len(self._open) * _GATHER_SECONDS_EACH, _LONGEST_GATHER_SECONDS))
         return True
 
-    def _poll(self) -> bool:
-        progress = self._connection.get(f"{self._route}/progress")
-        ended = sum(progress.get(kind, 0) for kind in ("succeeded", "failed", "cancelled", "superseded"))
-        if ended > self._listed or progress["state"] in JOB_ENDED:
-            tasks = [task for task in self._connection.items("/api/v1/tasks", job=self._job) if task["state"] in ENDED]
-            for task in tasks:
-                self._settle(task["id"])
-            self._listed = len(tasks)
-        self.state = progress["state"]
-        self._explain()
-        return False
-
-    def _settle(self, task: str, detail: Json | None = None, result_file: bytes | None = None) -> None:
+    def _settle(self, task: str, detail: Json | None, result_file: bytes | None) -> None:
         """An end that comes twice finds no open run."""
         if run := self._open.get(task):
             try:

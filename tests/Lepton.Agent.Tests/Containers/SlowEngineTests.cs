@@ -50,7 +50,7 @@ public sealed class SlowEngineTests
             if (!pauses) return;
             await Within.So(() => File.ReadLines($"{slow}.calls").Contains("pause"), "the engine is asked");
             var folder = AttemptFolder.Of(bench.Folder, task.Attempt);
-            await AttemptContainer.Of(folder)!.Pause(folder, pid);
+            await AttemptContainer.Pause(folder, pid);
             Assert.Single(File.ReadLines($"{slow}.calls"), "pause");
         }
         finally

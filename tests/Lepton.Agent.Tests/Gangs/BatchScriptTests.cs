@@ -27,10 +27,9 @@ public sealed class BatchScriptTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    public async Task Members_use_the_key_of_their_gang_if_all_agents_can(bool takesKey, bool hasSecrets)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Members_get_the_key_of_their_gang(bool hasSecrets)
     {
         _bench.Data.SecretValues[BatchScripts.KeyVariable] = "0123456789abcdef";
         var first = _bench.Assignment(["lepton-sbatch", "sh"], task => task with
@@ -45,14 +44,11 @@ public sealed class BatchScriptTests : IAsyncDisposable
                 GangNodes = [s_node, s_node],
                 GangAddresses = ["127.0.0.1", "127.0.0.1"],
                 GangPort = port,
-                GangTakesKey = takesKey,
             }).ToList();
 
         var ends = await Task.WhenAll(members.Select(member => _bench.Run(member)));
 
         Assert.All(ends, end => Assert.Equal(AttemptEndCause.Completed, end.Cause));
-        var log = _bench.Data.Log(members[0].Attempt);
-        Assert.Equal(!takesKey, log.Contains("without a key", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Lepton.Agent.Tests.Health;
 [IntegrationTier]
 public sealed class NodeChecksTests : IAsyncDisposable
 {
-    private readonly Bench _bench = new(gangNews: TimeSpan.Zero);
+    private readonly Bench _bench = new();
 
     private string Fixed => Path.Combine(_bench.Folder, "fixed");
 

@@ -34,9 +34,6 @@ internal sealed class FakeRegionData : IRegionData
     /// <summary>Calls that found it away.</summary>
     public int Unanswered => _unanswered;
 
-    /// <summary>As regions of the last release do not.</summary>
-    public bool KnowsGaps { get; set; } = true;
-
     /// <summary>Bytes kept of one log, as the region says; it keeps all here.</summary>
     public long? KeepsAtMost { get; set; }
 
@@ -209,7 +206,7 @@ internal sealed class FakeRegionData : IRegionData
         var log = _logs.GetOrAdd(attempt, _ => new MemoryStream());
         lock (log)
         {
-            if (afterGap && KnowsGaps && offset > log.Length)
+            if (afterGap && offset > log.Length)
             {
                 log.Position = log.Length;
                 log.Write(Encoding.ASCII.GetBytes(new string('_', (int)(offset - log.Length))));

@@ -51,7 +51,7 @@ public sealed class BeatSenderTests
     }
 
     [Fact]
-    public async Task A_silo_of_an_earlier_release_gets_whole_heartbeats()
+    public async Task A_silo_that_asks_for_no_deltas_gets_whole_heartbeats()
     {
         _metricsEvery = null;
         await Send(_beat);

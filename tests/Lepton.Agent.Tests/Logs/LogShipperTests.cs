@@ -87,22 +87,6 @@ public sealed class LogShipperTests : IDisposable
     }
 
     [Fact]
-    public async Task A_region_that_knows_no_gaps_gets_a_line_in_place_of_what_is_left_out()
-    {
-        _data.KnowsGaps = false;
-        var shipper = Shipper();
-        Write(new string('a', 10) + new string('x', 150) + new string('y', 50));
-        await shipper.Ship(CancellationToken.None);
-        Write("end\n");
-        var next = Shipper();
-        await next.Resume(CancellationToken.None);
-        await next.Ship(CancellationToken.None);
-
-        Assert.Equal(
-            new string('a', 10) + "\n[lepton: 150 bytes of this log are left out here: too much was waiting]\n" + new string('y', 50) + "end\n", _data.Log(_attempt));
-    }
-
-    [Fact]
     public async Task While_the_region_is_away_more_and_more_of_the_middle_goes_and_the_next_agent_knows()
     {
         _data.Away = true;

@@ -113,7 +113,7 @@ public sealed class StopTests : IAsyncDisposable
         Assert.False(identity.Lives(_bench.NewAttempt()));
         Assert.False((identity with { StartTicks = identity.StartTicks - 1 }).Lives(attempt));
         Assert.False((identity with { BootId = "another boot" }).Lives(attempt));
-        var followed = ProcessHandle.Follow(identity, otherAgentsWatch, isShim: false);
+        var followed = ProcessHandle.Follow(identity, otherAgentsWatch);
         Assert.False(followed.Exited.IsCompleted);
         await File.WriteAllTextAsync(_bench.InTask(attempt, "go"), "");
 

@@ -156,16 +156,11 @@ public sealed partial class FakeLepton
 
     public GrainQuery? LastGrainQuery { get; private set; }
 
-    /// <summary>False for a server of 0.5.0.</summary>
-    public bool Inspects { get; set; } = true;
-
     public Task<GrainDetail> InspectGrainAsync(
         string kind, string key, GrainQuery query, CancellationToken cancel = default)
     {
         LastGrainQuery = query;
-        return Inspects
-            ? GetGrainAsync(kind, key, query.Region, cancel)
-            : throw LeptonException.Of(ProblemCodes.BadParameter, "Query parameter 'inspect' is not known here.");
+        return GetGrainAsync(kind, key, query.Region, cancel);
     }
 
     /// <summary>What any file would change.</summary>

@@ -68,16 +68,15 @@ public sealed class HoldingTests
     }
 
     [Theory]
-    [InlineData(2, true, "the fleet has 2 voters")]
-    [InlineData(3, true, null)]
-    [InlineData(4, false, "earlier version")]
-    [InlineData(4, true, null)]
-    public void Doctor_warns_of_a_fleet_that_cannot_keep_buddy_jobs(int voters, bool isNew, string? warning)
+    [InlineData(2, "the fleet has 2 voters")]
+    [InlineData(3, null)]
+    [InlineData(4, null)]
+    public void Doctor_warns_of_a_fleet_that_cannot_keep_buddy_jobs(int voters, string? warning)
     {
         RegionDetail[] regions =
         [
             FakeLepton.ARegion("us-east") with { Buddies = ["eu-west"] },
-            FakeLepton.ARegion("eu-west") with { SupportsBuddies = isNew },
+            FakeLepton.ARegion("eu-west"),
         ];
         var found = BuddyChecks.All(regions, [], voters).ToList();
         if (warning is null) Assert.Empty(found);

@@ -49,19 +49,6 @@ public sealed class InspectingTests
         Assert.Equal(new GrainQuery { Table = "waiting", Offset = 1, Limit = 5 }, server.Lepton.LastGrainQuery);
     }
 
-    [Fact]
-    public async Task Grain_falls_back_to_the_raw_state_of_an_older_server()
-    {
-        await using var server = await ApiServer.Start();
-        server.Lepton.Grains[("Region", "us-east", null)] = s_region with { Facts = null, Tables = null };
-        server.Lepton.Inspects = false;
-
-        var run = await CliRun.AtNoon(server, "grain", "region", "us-east");
-
-        Assert.Equal(0, run.Exit);
-        Assert.Contains("us-east is of an older version", run.Err, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("job", "The job is not named.")]
     [InlineData("tusk", "tusk")]

@@ -23,7 +23,7 @@ public sealed class RunTests
 
     [Theory]
     [InlineData("Succeeded", 0, null, 0, "")]
-    [InlineData("Failed", 3, "exit code 3; its last line: bad lr", 3, "exit code 3\n")]
+    [InlineData("Failed", 3, "exit code 3", 3, "exit code 3\n")]
     [InlineData("Failed", 137, "killed by signal 9", 137, "killed by signal 9\n")]
     [InlineData("Failed", 0, "declared output 'model.zip' was not written", 125, "model.zip")]
     [InlineData("Failed", null, "the input does not exist", 125, "the input does not exist")]
@@ -36,7 +36,6 @@ public sealed class RunTests
         Assert.Equal((exit, "epoch 1\nbad lr\n"), (run.Exit, run.Out));
         run = await CliRun.Of(server, "run", "--", "python", "train.py");
         Assert.Contains(said, run.Err, StringComparison.Ordinal);
-        Assert.DoesNotContain("its last line", run.Err, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -90,17 +90,6 @@ public sealed class TuneTests
         Assert.Contains(says, run.Err, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_region_of_an_earlier_version_is_refused_and_nothing_is_applied()
-    {
-        await using var server = await ApiServer.Start();
-
-        var run = await CliRun.Of(server, "tune");
-
-        Assert.Contains("does not tell its settings", run.Err, StringComparison.Ordinal);
-        Assert.True(Assert.Single(server.Lepton.SettingsFiles).DryRun);
-    }
-
     private static string History(int days)
     {
         var history = JsonNode.Parse(Region)!;

@@ -104,14 +104,12 @@ public sealed class SrunTests
         Assert.Equal(["143", ""], Logs("-N2", Script));
     }
 
-    [Theory]
-    [InlineData("")]
-    [InlineData("wrong")]
-    public void A_peer_without_the_key_is_not_admitted(string key)
+    [Fact]
+    public void A_peer_with_another_key_is_not_admitted()
     {
         var (spec, network) = (Spec("-N2", "srun -n1 -r1 touch ran"), NewNetwork());
         using var first = Member(spec, network, 0, Key);
-        using var stranger = Member(spec, network, 1, key);
+        using var stranger = Member(spec, network, 1, "wrong");
         using var second = Member(spec, network, 1, Key);
         first.Start();
 
@@ -138,12 +136,12 @@ public sealed class SrunTests
         Assert.Equal(["", ""], Logs("-N2", "echo $LEPTON_GANG_KEY; srun sh -c 'echo $LEPTON_GANG_KEY'"));
 
     [Fact]
-    public void A_gang_without_a_key_runs_and_says_so()
+    public void A_gang_without_a_key_does_not_run()
     {
         var ends = Run("-N2", "srun true", key: "");
 
-        Assert.Equal([0, 0], ends.Select(end => end.Code));
-        Assert.Contains("connect without a key", ends[0].Log, StringComparison.Ordinal);
+        Assert.Equal([1, 1], ends.Select(end => end.Code));
+        Assert.Contains("needs the key of the gang", ends[0].Log, StringComparison.Ordinal);
     }
 
     private static string[] Logs(string options, string script)

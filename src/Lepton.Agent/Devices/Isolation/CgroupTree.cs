@@ -21,9 +21,6 @@ internal sealed record CgroupTree
 
     private CgroupTree(string attempts) => _attempts = attempts;
 
-    /// <summary>Where an agent of 0.2.0 has kept its attempts.</summary>
-    public CgroupTree? Earlier { get; init; }
-
     /// <summary>The agent has a low OOM score, which tasks must not inherit.</summary>
     public bool ResetsOomScore { get; init; }
 
@@ -64,7 +61,8 @@ internal sealed record CgroupTree
     {
         var controllers = ReadOrNull(Path.Combine(group, "cgroup.controllers")) ?? "";
         if (Missing(controllers) is { } kept) throw new IOException($"the controller '{kept}' is missing in {group}");
-        var tree = In(group) with { LimitsThreads = controllers.Split().Contains("pids") };
+        var hasPids = controllers.Split().Contains("pids");
+        var tree = new CgroupTree(Path.Combine(group, Attempts)) { LimitsThreads = hasPids };
         var wanted = tree.LimitsThreads ? "+cpu +memory +pids" : "+cpu +memory";
         new AttemptCgroup(group).MoveTo(new(Directory.CreateDirectory(Path.Combine(group, leafName)).FullName));
         File.WriteAllText(Path.Combine(group, "cgroup.subtree_control"), wanted);
@@ -73,30 +71,12 @@ internal sealed record CgroupTree
         return tree;
     }
 
-    public static CgroupTree In(string group) => new(Path.Combine(group, Attempts));
-
     /// <summary>The group of an attempt, made now or before; it holds nobody until a process writes itself in.</summary>
     public AttemptCgroup Of(AttemptId attempt) =>
         new(Path.Combine(_attempts, Name(attempt.ToString()))) { ResetsOomScore = ResetsOomScore };
 
     /// <summary>Limits the memory of all attempts together.</summary>
     public void LimitAll(long bytes) => Set(new(_attempts), "memory.max", bytes.ToString(CultureInfo.InvariantCulture));
-
-    /// <summary>Moves an attempt here from the <see cref="Earlier"/> tree, if it runs there.</summary>
-    public void Adopt(AttemptId attempt, Capacity limits)
-    {
-        if (Earlier?.Of(attempt) is not { Exists: true } earlier) return;
-        try
-        {
-            // Its processes may fork meanwhile.
-            var group = Make(attempt, limits);
-            for (var round = 0; round < 10 && !earlier.Remove(); round++) earlier.MoveTo(group);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            // The attempt continues where it is.
-        }
-    }
 
     /// <summary>Makes the group and sets its limits.</summary>
     /// <exception cref="IOException">The kernel does not take a limit: what is asked for cannot be enforced.</exception>

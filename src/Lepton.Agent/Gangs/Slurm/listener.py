@@ -50,8 +50,7 @@ class Listener:
         hello = None
         try:
             link.connection.settimeout(HELLO_SECONDS)
-            if self._key:
-                link.require_key(self._key, self._is_first)
+            link.require_key(self._key, self._is_first)
             hello = next(link.read(LONGEST_HELLO), None)
         finally:
             with self._changed:

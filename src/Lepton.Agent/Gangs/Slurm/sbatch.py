@@ -37,7 +37,7 @@ WORK = os.path.dirname(os.path.abspath(SCRIPT))
 HOME = os.path.join(WORK, ".lepton-slurm")
 JOB = os.environ.get("LEPTON_TASK_ID", "").rpartition("/")[0]
 ADDRESSES = os.environ.get("LEPTON_GANG_ADDRESSES", "127.0.0.1").split(",")
-# The key is missing while the gang has an agent or silo of 0.3.0. The script and its steps do not inherit it.
+# The script and its steps do not inherit the key.
 KEY = os.fsencode(os.environ.pop("LEPTON_GANG_KEY", ""))
 stopped = threading.Event()
 
@@ -129,8 +129,6 @@ def gather() -> list[tuple[Message, Link]]:
 
 
 def run_script() -> int:
-    if not KEY:
-        say("srun: The members connect without a key, because an agent or silo of this gang is older than 0.4.0.")
     others = gather()
     install([hello(), *(member for member, _ in others)])
     seen = dict(listing(WORK))
@@ -171,8 +169,7 @@ def run_steps() -> int:
             break
         except OSError:
             time.sleep(0.2)
-    if KEY:
-        link.require_key(KEY, is_first=False)
+    link.require_key(KEY, is_first=False)
     link.send(**hello())
     first = next(iter(link), None)
     if first is None:
@@ -223,6 +220,8 @@ def main() -> int:
     for name in list(filter(GANG_VARIABLE.fullmatch, os.environ)):
         del os.environ[name]
     if len(ADDRESSES) > 1:
+        if not KEY:
+            sys.exit("srun needs the key of the gang, and this member has not got it.")
         return run_script() if hello()["rank"] == 0 else run_steps()
     install([hello()])
     release_signals()

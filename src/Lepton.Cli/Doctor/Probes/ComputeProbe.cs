@@ -32,7 +32,7 @@ internal static class ComputeProbe
         select same.Key switch
         {
             (null, _) or (_, null) =>
-                Finding.Skip(check, $"a task holds {which}, or the agent is too old", "Repeat it on a free GPU."),
+                Finding.Skip(check, $"a task holds {which}", "Repeat it on a free GPU."),
             ("Passed", _) => Finding.Ok(check, $"the test kernel gives the right result on {which}"),
             ("InUse", var why) => Finding.Skip(check, $"another program uses {which}", why),
             var (outcome, why) when IsFailure(outcome) => Finding.Fail(check, $"the check has closed {which}", why),

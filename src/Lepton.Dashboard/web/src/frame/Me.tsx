@@ -14,7 +14,7 @@ export function useMe(): Me | undefined {
   const [me, setMe] = useState<Me>();
   useEffect(() => {
     const stop = new AbortController();
-    ask<Me>(`${api}/me`, stop.signal).then(setMe, () => undefined); // an older server does not say
+    ask<Me>(`${api}/me`, stop.signal).then(setMe, () => undefined);
     return () => stop.abort();
   }, []);
   return me?.key ? me : undefined;

@@ -59,7 +59,6 @@ export function GrainView({ kind, name, region }: { kind: string; name: string; 
         </div>
       )}
       {grain.graph && <Graph graph={grain.graph} own={grain} />}
-      {!grain.tables && <div className="notice">{grain.region} is of an older version, and shows only raw state.</div>}
       {grain.tables?.map((table) => (
         <Rows
           key={table.name}

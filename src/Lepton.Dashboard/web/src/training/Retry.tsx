@@ -36,9 +36,8 @@ function RetryButton({ job, goodput, isOnlyFailed }: Props & { isOnlyFailed: boo
   const saves = Boolean(goodput?.checkpointAt ?? goodput?.advice);
   const start = chosen ?? (isOnlyFailed || (saves && job.state !== "Succeeded") ? "resume" : "from-scratch");
   const resumes = start === "resume";
-  // A region of 0.2.0 has no goodput, and accepts only its default.
   const isExplicit = saves || resumes !== isOnlyFailed;
-  const options = { failed: isOnlyFailed ? "true" : undefined, resume: isExplicit ? String(resumes) : undefined };
+  const options = { failed: isOnlyFailed ? "true" : undefined, resume: String(resumes) };
   const maps = job.groups.flatMap((group) => group.map ?? []);
   const what = maps.every(hasSucceeded) ? "tasks" : "items";
   const isOnlyMaps = maps.length === job.groups.length;
