@@ -35,7 +35,7 @@ internal sealed class DeviceIndexHook(
         var isContained = canHide && assignment.Run.Template.Image is not null && !HasApptainer;
         var isFiltered = canHide && !isContained && confinement?.HidesOtherGpus(own) == true;
 
-        // The filter keeps the GPUs of a gang's other members open. An older region does not name those.
+        // The filter keeps the GPUs of a gang's other members open. Indexes need all of them to be known.
         if (isFiltered && assignment.GangNodes.OrEmpty().Count(other => other == node) > 1)
         {
             var ofGang = assignment.GangDevices.OrEmpty();

@@ -31,7 +31,7 @@ public sealed class MapFunction<TItem, TResult>(string name, JsonTypeInfo<TItem>
     {
         if (options is null) return (JsonTypeInfo<T>)ValueJson.Of(typeof(T));
         options.MakeReadOnly(populateMissingResolver: true);
-        return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        return options.GetTypeInfo<T>();
     }
 }
 

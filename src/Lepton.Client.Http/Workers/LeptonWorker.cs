@@ -45,7 +45,8 @@ public static class LeptonWorker
         catch (Exception failure)
         {
             // The task's status quotes the last line of its log.
-            await Console.Error.WriteLineAsync($"{failure}\n{RemoteException.Summary(failure)}");
+            await Console.Error.WriteLineAsync(
+                $"{failure}\n{RemoteException.Summary(failure)}", CancellationToken.None);
             ExitWithFailure();
         }
 

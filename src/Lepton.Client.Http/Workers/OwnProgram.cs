@@ -80,7 +80,7 @@ internal static class OwnProgram
     {
         var program = folder is null ? null : new ProgramFiles(folder);
         List<FileInfo> files = [.. program?.Find().Take(FilesAtMost + 1) ?? []];
-        if (program?.Note is { } note) await Console.Error.WriteLineAsync($"lepton: {note}");
+        if (program?.Note is { } note) await Console.Error.WriteLineAsync($"lepton: {note}", cancel);
         if (files.Count > FilesAtMost || files.Sum(file => file.Length) > BytesAtMost)
         {
             throw new InvalidOperationException($"{folder} holds more than 1 GiB or 100,000 files. {Otherwise}");
