@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Health;
 using Lepton.Model;
 
 namespace Lepton.Agent.Devices;
@@ -29,7 +28,7 @@ internal sealed partial class GpuUseHook(Assignment assignment, AttemptFolder fo
             && OutOfMemory().IsMatch($"{end.Message}\n{ExitText.EndOf(folder.Log)}"))
         {
             var held = $"{Gibibytes(peak)} of its {Gibibytes(grants.Sum(grant => grant.MemoryBytes))} GiB";
-            return AttemptHealth.Saying(end, $"It ran out of GPU memory, and was seen to hold {held}.");
+            return end.Saying($"It ran out of GPU memory, and was seen to hold {held}.");
         }
 
         // On a share, the agent may be unable to tell whose memory it sees.
@@ -37,7 +36,7 @@ internal sealed partial class GpuUseHook(Assignment assignment, AttemptFolder fo
             && usage.IdleSeconds >= WatchedSeconds * grants.Length;
         if (!isUnused || end.Cause != AttemptEndCause.Completed || assignment.Run.Template.IsInteractive()) return end;
         folder.AddToLog([Unused]);
-        return end.Message.Length == 0 ? end with { Message = Unused } : AttemptHealth.Saying(end, Unused);
+        return end.Saying(Unused);
     }
 
     private static string Gibibytes(long bytes) =>

@@ -74,12 +74,12 @@ internal sealed class AttemptHealth(
         if (end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.SetupFailed
             && await probes.Processes() is { } shortage)
         {
-            return Excused(Saying(end, shortage), hasStarted: true);
+            return Excused(end.Saying(shortage), hasStarted: true);
         }
 
         var hasFailed = end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.Stalled || IsFollower(end);
         return hasFailed && await FailedChecks(CheckTimes.AfterFailure, cancel) is { } why
-            ? Excused(Saying(end, why), hasStarted: true)
+            ? Excused(end.Saying(why), hasStarted: true)
             : end;
     }
 
@@ -92,8 +92,8 @@ internal sealed class AttemptHealth(
             or AttemptEndCause.SetupFailed or AttemptEndCause.NodeLost or AttemptEndCause.Stalled;
         if (!(hasFailed || IsFollower(end)) || probes.DiskSince(startedAt) is not { } disk) return end;
         return HasFilled(disk)
-            ? Saying(end, "The task's own files have filled the disk. Write less, or use a node with a larger disk.")
-            : Excused(Saying(end, disk.Message), hasStarted: true) with { MayHaveFilledDisk = disk.IsFull };
+            ? end.Saying("The task's own files have filled the disk. Write less, or use a node with a larger disk.")
+            : Excused(end.Saying(disk.Message), hasStarted: true) with { MayHaveFilledDisk = disk.IsFull };
     }
 
     public static AttemptEnd Excused(AttemptEnd end, bool hasStarted) => end with
@@ -102,9 +102,6 @@ internal sealed class AttemptHealth(
         IsNodeFault = true,
         ProgramCause = end.Cause,
     };
-
-    public static AttemptEnd Saying(AttemptEnd end, string why) =>
-        end with { Message = end.Message.EndsWith('.') ? $"{end.Message} {why}" : $"{end.Message}. {why}" };
 
     private static bool IsShortage(Exception? failure) => failure is not null
         && (failure is StartFailedException or OutOfMemoryException or NoRoomException { IsOfDisk: true }

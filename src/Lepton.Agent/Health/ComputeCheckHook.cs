@@ -50,7 +50,7 @@ internal sealed class ComputeCheckHook(Assignment assignment, ComputeChecks chec
         var blame = checks.Blame(_devices);
         await Wait(blame, cancel);
         if (!blame.IsCompletedSuccessfully || await blame is not { } verdict) return end;
-        var excused = AttemptHealth.Excused(AttemptHealth.Saying(end, Words(verdict)), hasStarted: true);
+        var excused = AttemptHealth.Excused(end.Saying(Words(verdict)), hasStarted: true);
 
         // No task causes an update, which may reach many nodes at once. So its free attempts have no limit.
         return excused with { ProgramCause = verdict.Outcome == ComputeOutcome.DriverFailed ? null : cause };

@@ -83,7 +83,8 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
         TimeoutException => $"Its silo at {_gateway} has not answered within {s_answerWithin.TotalSeconds:0} s.",
         Orleans.Runtime.Messaging.ConnectionFailedException =>
             $"Its silo at {_gateway} cannot be reached. It may not be running.",
-        OrleansException => $"Its silo at {_gateway} is starting or stopping.",
+        // A silo that starts lists no grains yet, and Orleans then refuses to make a reference to one.
+        OrleansException or ArgumentException => $"Its silo at {_gateway} is starting or stopping.",
         _ => null,
     };
 

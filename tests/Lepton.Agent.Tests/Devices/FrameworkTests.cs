@@ -22,7 +22,9 @@ public sealed class FrameworkTests
     {
         var (_, log) = await Run(1000, ["sh", "-c", "echo $LD_LIBRARY_PATH"], $"LD_LIBRARY_PATH={own}");
 
-        Assert.Equal($"{first}{Path.GetDirectoryName(FakeLibraries.Cuda)}\n", log);
+        // A process loads NVML once, and an earlier test may have done that through a link in another folder.
+        var folders = new[] { FakeLibraries.Cuda, Cuda.Nvml.NvmlLibrary.Loaded }.Select(Path.GetDirectoryName);
+        Assert.Equal($"{first}{string.Join(':', folders.Distinct())}\n", log);
     }
 
     [Theory]

@@ -44,8 +44,6 @@
 #define ARCH(x64, arm64) x64
 #endif
 
-SAME(AgentProcess_SigTerm, SIGTERM)
-SAME(AgentProcess_SigKill, SIGKILL)
 OWN(AgentProcess_RefusedOptions, AgentProcess_LastWords, AgentProcess_KeptPart, AgentProcess_KeptAtMost)
 OWN(AgentProcess_KeptAtLeast)
 

@@ -35,20 +35,10 @@ public sealed class DeletionTests
         await Answer(() => new JobHandle(east, job).DeleteAsync(cancel: Cancel));
         await fleet.Start(South);
 
-        await SignedInFleet.Eventually("all regions to be empty", async () =>
-        {
-            foreach (var region in (string[])[East, West, South])
-            {
-                var rows = fleet.Get<IRegionStore>(region).Scan(new("", false), Cancel);
-                if (fleet.Get<RegionArtifacts>(region).TotalBytes > 0 || fleet.Get<FileLogStore>(region).Of(id).Any()
-                    || await rows.AnyAsync(record => record.Value.Row is JobRow or TaskRow or GuestRow, Cancel))
-                {
-                    return false;
-                }
-            }
-
-            return true;
-        });
+        List<string> left = [];
+        var waited = await Record.ExceptionAsync(() =>
+            SignedInFleet.Eventually("all regions to be empty", async () => (left = await Left(fleet, id)) is []));
+        Assert.True(waited is null, $"{waited?.Message} Left: {string.Join(", ", left)}");
         var gone = await Assert.ThrowsAsync<LeptonException>(() => Answer(() => east.GetJobAsync(job[..16], Cancel)));
         Assert.StartsWith($"Job {job} was deleted by local on ", gone.Message);
         var again = await Assert.ThrowsAsync<LeptonException>(() => Submit(fleet, durability));
@@ -56,6 +46,22 @@ public sealed class DeletionTests
         var unknown = id with { Key = id.Key[..^1] + (id.Key[^1] == '0' ? '1' : '0') };
         var deleted = await DeletedJobs.Among([unknown, id], fleet.Get<IRegionGateway>(West), Cancel);
         Assert.Equal([id], deleted.Keys);
+    }
+
+    private static async Task<List<string>> Left(BuddyFleet fleet, JobId job)
+    {
+        List<string> left = [];
+        foreach (var region in (string[])[East, West, South])
+        {
+            if (fleet.Get<RegionArtifacts>(region).TotalBytes > 0) left.Add($"files in {region}");
+            if (fleet.Get<FileLogStore>(region).Of(job).Any()) left.Add($"a log in {region}");
+            await foreach (var record in fleet.Get<IRegionStore>(region).Scan(new("", false), Cancel))
+            {
+                if (record.Value.Row is JobRow or TaskRow or GuestRow) left.Add($"{record.Key} in {region}");
+            }
+        }
+
+        return left;
     }
 
     /// <summary>A job of us-east that has run in ap-south.</summary>
