@@ -28,6 +28,8 @@ internal sealed partial class BuddyLogs(
 
     private readonly ConcurrentDictionary<AttemptId, Followed> _followed = [];
 
+    public bool Follows(AttemptId run) => _followed.ContainsKey(run);
+
     public void Note(MirrorRow by, TaskRow task)
     {
         var (self, holding) = (directory.Self, by.Holding);
@@ -43,6 +45,7 @@ internal sealed partial class BuddyLogs(
             }
 
             var followed = _followed.GetOrAdd(id, _ => new Followed(attempt.Region, time.GetUtcNow() + s_every));
+            followed.JobKey = BuddyJobs.PrefixAt(self, by.Home) + JobRow.KeyOf(task.Task.Job);
             (followed.Holder, followed.Length) = (holding.Holder, attempt.End?.LogBytes);
             if (attempt.End is not null && !followed.HasEnded) (followed.HasEnded, followed.DueAt) = (true, default);
         }
@@ -143,6 +146,13 @@ internal sealed partial class BuddyLogs(
             if (source is null || region == directory.Self || silent.ContainsKey(region)) continue;
             try
             {
+                // The source may not have heard of the deletion yet, and nothing would remove this copy again.
+                if (await rows.Read(followed.JobKey, cancel) is { Value.Row: HeldKeyRow })
+                {
+                    _followed.TryRemove(run, out _);
+                    return;
+                }
+
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
                 limit.CancelAfter(s_every);
                 var (from, to) = (stores(source), stores(directory.Of(directory.Self)));
@@ -171,6 +181,9 @@ internal sealed partial class BuddyLogs(
         public RegionId Region => region;
 
         public RegionId Holder { get; set; }
+
+        /// <summary>Where this region keeps the row of its job.</summary>
+        public string JobKey { get; set; } = "";
 
         public DateTimeOffset DueAt { get; set; } = dueAt;
 

@@ -31,6 +31,7 @@ public sealed class DeletionTests
         var young = all with { OlderThan = TimeSpan.FromDays(1), DryRun = false };
         Assert.Empty(await east.DeleteAllAsync(young, Cancel).ToListAsync(Cancel));
 
+        var task = (TaskRow)(await fleet.Get<IRegionStore>(East).Read(TaskRow.KeyOf(new(id, 0)), Cancel))!.Value.Row;
         await fleet.Stop(South);
         await Answer(() => new JobHandle(east, job).DeleteAsync(cancel: Cancel));
         await fleet.Start(South);
@@ -39,6 +40,7 @@ public sealed class DeletionTests
         var waited = await Record.ExceptionAsync(() =>
             SignedInFleet.Eventually("all regions to be empty", async () => (left = await Left(fleet, id)) is []));
         Assert.True(waited is null, $"{waited?.Message} Left: {string.Join(", ", left)}");
+        if (id.IsBuddy()) await CopiesNoLogOf(fleet, task);
         var gone = await Assert.ThrowsAsync<LeptonException>(() => Answer(() => east.GetJobAsync(job[..16], Cancel)));
         Assert.StartsWith($"Job {job} was deleted by local on ", gone.Message);
         var again = await Assert.ThrowsAsync<LeptonException>(() => Submit(fleet, durability));
@@ -46,6 +48,21 @@ public sealed class DeletionTests
         var unknown = id with { Key = id.Key[..^1] + (id.Key[^1] == '0' ? '1' : '0') };
         var deleted = await DeletedJobs.Among([unknown, id], fleet.Get<IRegionGateway>(West), Cancel);
         Assert.Equal([id], deleted.Keys);
+    }
+
+    /// <summary>The buddy still owes a copy, and the region that ran the task has not removed the log yet.</summary>
+    private static async Task CopiesNoLogOf(BuddyFleet fleet, TaskRow deleted)
+    {
+        var run = new AttemptId(deleted.Task, deleted.Attempts[^1].Number);
+        await fleet.Get<ILogStore>(South).Append(run, 0, Encoding.UTF8.GetBytes(QuickNode.Log), Cancel);
+        var mirror = await fleet.Get<IRegionStore>(West).Scan(new(MirrorRow.Prefix, false), Cancel)
+            .Select(record => (MirrorRow)record.Value.Row).FirstAsync(row => row.Home.Value == East, Cancel);
+        var copies = (Regions.BuddyLogs)fleet.Get<IBuddyLogs>(West);
+
+        copies.Note(mirror, deleted);
+
+        await SignedInFleet.Eventually("the round", () => Task.FromResult(!copies.Follows(run)));
+        Assert.Empty(fleet.Get<FileLogStore>(West).Of(deleted.Task.Job));
     }
 
     private static async Task<List<string>> Left(BuddyFleet fleet, JobId job)
