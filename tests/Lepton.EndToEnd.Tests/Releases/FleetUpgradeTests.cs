@@ -5,7 +5,7 @@ using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 namespace Lepton.EndToEnd.Tests.Releases;
 
 /// <summary>A fleet of the last release is upgraded region by region while buddy jobs and a service run.</summary>
-[IntegrationTier]
+[LongTier]
 public sealed class FleetUpgradeTests : IAsyncDisposable
 {
     private const string Paths = "\npaths: [/]";
@@ -31,7 +31,7 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
     [Fact]
     public Task Regions_that_talk_over_HTTPS_lose_no_attempt() => Upgrade(hasHttps: true);
 
-    [Fact, LongTier]
+    [Fact]
     public Task Regions_that_talk_through_gateways_lose_no_attempt() => Upgrade(hasHttps: false);
 
     private async Task Upgrade(bool hasHttps)

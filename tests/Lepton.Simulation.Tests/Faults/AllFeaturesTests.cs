@@ -17,7 +17,7 @@ public sealed class AllFeaturesTests
             WithAll = true, WithMaps = false, WithSchedules = false, WithTransfers = false, WithRoles = false,
         };
 
-    [Fact]
+    [Fact, LongTier]
     public void Every_world_is_clean_and_in_some_all_features_meet()
     {
         var seeds = Enumerable.Range(1, 20).Union(KeptSeed.In("all.txt").Select(kept => kept.Seed));
