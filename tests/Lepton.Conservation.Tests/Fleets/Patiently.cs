@@ -7,7 +7,8 @@ namespace Lepton.Conservation.Tests.Fleets;
 /// <summary>Waits for conditions, and repeats calls that fail for a passing reason, as a user would.</summary>
 internal static class Patiently
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+    /// <summary>A pool keeps a silent machine for 5 minutes, and its task may have no other to run on.</summary>
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);
 
     /// <exception cref="TimeoutException">It did not happen.</exception>
     public static async Task Until(string what, Func<Task<bool>> holds)
