@@ -94,10 +94,12 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>A repair for which it has to be empty; null: none.</summary>
     public NodeRepair? Repair { get; set; }
 
-    /// <summary>The conditions that its agent reports. Those of a lost node are unknown.</summary>
+    /// <summary>The conditions that its agent reports. Of a lost node, only a refusal is known.</summary>
     public ImmutableArray<NodeCondition> Conditions
     {
-        get => field.IsDefault || Phase == NodePhase.Lost ? [] : field;
+        get => field.IsDefault || (Phase == NodePhase.Lost && field is not [{ Kind: NodeConditionKind.Version }])
+            ? []
+            : field;
         set;
     }
 

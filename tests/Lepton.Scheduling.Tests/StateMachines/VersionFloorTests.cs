@@ -37,6 +37,11 @@ public sealed class VersionFloorTests
         var told = _node.Waiting<NodeChanged>();
         Assert.Equal((NodePhase.Lost, why), (told.Phase, Assert.Single(told.Conditions).Message));
         Assert.IsType<Refused>(_node.Ask(s_offer));
+
+        var region = RegionHarness.Confirmed();
+        region.Ask(told);
+        var shown = Assert.Single(Assert.IsType<RegionView>(region.Ask(AskRegion.Now)).Nodes);
+        Assert.Equal(why, Assert.Single(shown.Conditions).Message);
     }
 
     [Fact]
