@@ -2,6 +2,10 @@ using Lepton.Client;
 using Lepton.Hosting;
 using Lepton.Regions;
 using Lepton.Tests.Shared;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests;
 
@@ -20,16 +24,56 @@ public sealed class OpenGatewayTests : IDisposable
     [InlineData("lep_made_elsewhere")]
     public async Task Takes_programs_with_and_without_a_key(string? key)
     {
+        await using var region = await RegionHost.Start(Configuration(), Cancel);
+        await using var program = new OrleansLepton("us-east", region.Configuration.Gateway.ToString(), key);
+        Assert.Equal("us-east", (await program.GetRegionAsync("us-east", Cancel)).Region);
+    }
+
+    [Fact]
+    public async Task Only_an_answer_that_is_too_large_for_a_message_comes_over_HTTP()
+    {
+        const int Largest = Regions.Silos.InProcessServer.LargestRead;
+        await using var region = await RegionHost.Start(
+            Configuration(), services => services.AddTransient<IStartupFilter, NamesTheWay>(), Cancel);
+        await using var program = new OrleansLepton("us-east", $"{region.Configuration.Gateway}");
+
+        Assert.Equal("grain".PadRight(Largest), await program.GetSchemaAsync($"{Largest}", Cancel));
+        Assert.Equal("http".PadRight(Largest + 1), await program.GetSchemaAsync($"{Largest + 1}", Cancel));
+    }
+
+    [Fact]
+    public async Task A_failure_of_the_token_provider_reaches_the_caller_as_it_is()
+    {
+        await using var program = new OrleansLepton("us-east", $"127.0.0.1:{_ports}")
+        {
+            TokenProvider = _ => throw new InvalidOperationException("no token"),
+        };
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => program.GetVersionAsync(Cancel));
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private RegionConfiguration Configuration()
+    {
         var file = $$"""
             region: us-east
             siloPort: {{_ports}}
             dataFolder: {{_folder}}
             fleet: [{region: us-east, gateway: "127.0.0.1:{{_ports + 1}}", http: "http://127.0.0.1:{{_ports + 2}}/"}]
             """;
-        await using var region = await RegionHost.Start(RegionConfigurationFile.Parse(file, "us-east"), Cancel);
-        await using var program = new OrleansLepton("us-east", region.Configuration.Gateway.ToString(), key);
-        Assert.Equal("us-east", (await program.GetRegionAsync("us-east", Cancel)).Region);
+        return RegionConfigurationFile.Parse(file, "us-east");
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    /// <summary>Answers with as many bytes as the path ends in, and begins with the way that the request came.</summary>
+    private sealed class NamesTheWay : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
+        {
+            app.Use((http, rest) => int.TryParse(http.Request.Path.Value!.Split('/')[^1], out var length)
+                ? http.Response.WriteAsync((http.Connection.LocalPort == 0 ? "grain" : "http").PadRight(length))
+                : rest(http));
+            next(app);
+        };
+    }
 }

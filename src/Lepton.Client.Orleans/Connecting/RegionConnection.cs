@@ -102,6 +102,7 @@ internal sealed class RegionConnection(string region, string gateway, string? ke
     {
         // The connection's loops outlive this call, and must not keep its span.
         Activity.Current = null;
+        var first = TokenProvider is null ? key : (await TokenProvider(cancel))?.Trim() ?? key;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, _closing.Token);
         limit.CancelAfter(s_openWithin);
         var hasTurn = false;
@@ -109,7 +110,7 @@ internal sealed class RegionConnection(string region, string gateway, string? ke
         {
             await _opening.WaitAsync(limit.Token);
             hasTurn = true;
-            var (way, _) = _opened ??= await Find(limit.Token);
+            var (way, _) = _opened ??= await Find(first, limit.Token);
             if (IsOpen) return;
             _grain = await ApiGrainClient.Start(region, way, said => RequireAdmitted(way, said), limit.Token);
         }
@@ -126,9 +127,8 @@ internal sealed class RegionConnection(string region, string gateway, string? ke
         }
     }
 
-    private async Task<Opened> Find(CancellationToken cancel)
+    private async Task<Opened> Find(string? first, CancellationToken cancel)
     {
-        var first = TokenProvider is null ? key : (await TokenProvider(cancel))?.Trim() ?? key;
         var way = await GatewayWay.To(region, gateway, first, Authority, cancel);
         way.TokenProvider = TokenProvider;
         while (true)

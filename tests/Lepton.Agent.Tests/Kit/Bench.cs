@@ -158,8 +158,28 @@ internal sealed class Bench : IAsyncDisposable
         await Parts.Cache.Synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Keepers.Dispose();
         await Within.So(() => Keepers.Processes.All(pid => ProcStat.Read(pid) is not { IsLiving: true }), "the keeper to end, having nothing to do");
+        await EndGuard();
         await Sweeper.DisposeAsync();
         Exits.Dispose();
         new AttemptFolder(Folder).Delete();       // also names that are not UTF-8
+    }
+
+    /// <summary>A guard that has outlived its keeper may still write into the folder.</summary>
+    private async Task EndGuard()
+    {
+        var file = Path.Combine(Folder, "keeper", "guard");
+        if (!File.Exists(file) || !int.TryParse(await File.ReadAllTextAsync(file), null, out var guard)) return;
+        try
+        {
+            var words = await File.ReadAllTextAsync($"/proc/{guard}/cmdline");
+            if (!words.Contains(Folder, StringComparison.Ordinal)) return;
+        }
+        catch (IOException)
+        {
+            return;     // it has ended
+        }
+
+        Native.Kill(guard, Native.SigKill);
+        await Within.So(() => ProcStat.Read(guard) is not { IsLiving: true }, "the guard to end");
     }
 }
