@@ -10,7 +10,7 @@ namespace Lepton.Benchmarks.Verbs;
 /// <summary><c>clients</c>: submits through both .NET clients, in turns, to a region in a process of its own.</summary>
 internal static class ClientsVerb
 {
-    private const int Callers = 32, JobsOfRound = 3_000, Rounds = 5;
+    private const int Callers = 32, JobsOfRound = 3_000, Rounds = 5, WarmRounds = 8;
 
     private const string Spec = """
         {"apiVersion":"lepton.dev/v1","kind":"Task","name":"one","run":{"handler":"noop"},"resources":{"cpus":0.01}}
@@ -38,14 +38,14 @@ internal static class ClientsVerb
             await orleans.SetQueueStateAsync("default", QueueAction.Hold, cancel);
             (string Name, ILepton Lepton, List<double> Rates)[] clients =
                 [("http", new HttpLepton(new Uri($"http://127.0.0.1:{port}")), []), ("orleans", orleans, [])];
-            for (var round = 0; round <= Rounds; round++)
+            for (var round = 0; round < WarmRounds + Rounds; round++)
             {
                 foreach (var client in clients) client.Rates.Add(await Rate(client.Lepton, cancel));
             }
 
             foreach (var (name, _, rates) in clients)
             {
-                double[] warm = [.. rates.Skip(1).Order()];
+                double[] warm = [.. rates.Skip(WarmRounds).Order()];
                 Figure.Print("clients", "submits_per_second", warm[Rounds / 2], "1/s", [
                     ("client", name), ("least", Math.Round(warm[0])), ("most", Math.Round(warm[^1])),
                     ("how", $"{Callers} callers, a held queue, the median of {Rounds} rounds of {JobsOfRound} jobs"),
