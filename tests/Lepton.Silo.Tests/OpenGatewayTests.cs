@@ -65,7 +65,7 @@ public sealed class OpenGatewayTests : IDisposable
         return RegionConfigurationFile.Parse(file, "us-east");
     }
 
-    /// <summary>Answers with as many bytes as the path ends in, and begins with the way that the request came.</summary>
+    /// <summary>Answers with the way that the request came, padded to the number that ends its path.</summary>
     private sealed class NamesTheWay : IStartupFilter
     {
         public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>

@@ -168,8 +168,10 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             yield return Finding.Warn("teams", open, TeamWords.Advice);
         }
 
-        var silent = nodes.Items.Where(n => n
-            is { State: "Lost", Conditions: not [{ Kind: "Version" }] } or { State: "Suspect", Conditions: null }).ToList();
+        var silent = nodes.Items
+            .Where(n => n is { State: "Lost", Conditions: not [{ Kind: "Version" }] }
+                or { State: "Suspect", Conditions: null })
+            .ToList();
         foreach (var node in silent)
         {
             var heard = $"{node.Id} is {node.State}, last seen {Words.Span(time.GetUtcNow() - node.LastBeat)} ago"

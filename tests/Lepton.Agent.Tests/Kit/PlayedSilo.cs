@@ -48,7 +48,8 @@ public sealed class PlayedNodeGrain : Grain, INodeGrain
 /// <summary>Nobody signs in to a played silo.</summary>
 public sealed class PlayedFleetGrain : Grain, IFleetGrain
 {
-    public Task<System.Collections.Immutable.ImmutableArray<RegionEndpoint>> Regions() => throw new NotSupportedException();
+    public Task<System.Collections.Immutable.ImmutableArray<RegionEndpoint>> Regions() =>
+        throw new NotSupportedException();
 
     public Task<string?> Key() => Task.FromResult<string?>(null);
 }
