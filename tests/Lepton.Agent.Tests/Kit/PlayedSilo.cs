@@ -1,8 +1,10 @@
 using Lepton.Contracts;
 using Lepton.Model;
 using Lepton.Tests.Shared;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
 using Orleans.Hosting;
 
 namespace Lepton.Agent.Tests.Kit;
@@ -14,11 +16,13 @@ internal sealed class PlayedSilo
 
     public int GatewayPort { get; } = ReservedPorts.Next();
 
-    public async Task<IHost> Start()
+    /// <param name="unlisted">A grain that the silo does not list.</param>
+    public async Task<IHost> Start(Type? unlisted = null)
     {
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Logging.ClearProviders();
         builder.UseOrleans(silo => silo.UseLocalhostClustering(_siloPort, GatewayPort, serviceId: "lepton", clusterId: FakeRegionData.Region.Value));
+        builder.Services.PostConfigure<GrainTypeOptions>(grains => grains.Classes.RemoveWhere(one => one == unlisted));
         var host = builder.Build();
         await host.StartAsync();
         return host;

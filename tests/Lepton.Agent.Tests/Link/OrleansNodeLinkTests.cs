@@ -35,6 +35,23 @@ public sealed class OrleansNodeLinkTests
         }
     }
 
+    /// <summary>Transfers are repeated after an IOException. Any other failure would end their attempt.</summary>
+    [Fact]
+    public async Task A_silo_that_does_not_list_its_grains_yet_counts_as_silent()
+    {
+        var silo = new PlayedSilo();
+        PlayedNodeGrain.Played[s_node.ToString()] = new FakeLink();
+        using var running = await silo.Start(unlisted: typeof(PlayedFleetGrain));
+        var gateway = new IPEndPoint(IPAddress.Loopback, silo.GatewayPort);
+        await using var link = new OrleansNodeLink(s_node, gateway, NullLoggerFactory.Instance);
+        await Answered(link, 1);
+
+        var silent = await Assert.ThrowsAsync<IOException>(() => link.Key(CancellationToken.None));
+
+        Assert.IsType<ArgumentException>(silent.InnerException);
+        await running.StopAsync(TestContext.Current.CancellationToken);
+    }
+
     private static async Task<LeaseReply> Answered(OrleansNodeLink link, long sequence)
     {
         LeaseReply? reply = null;
@@ -45,7 +62,7 @@ public sealed class OrleansNodeLinkTests
             {
                 reply = Assert.IsType<LeaseReply>(await link.Beat(Beat(sequence), CancellationToken.None));
             }
-            catch (Exception notYet) when (notYet is IOException or ArgumentException or OperationCanceledException)
+            catch (Exception notYet) when (notYet is IOException or OperationCanceledException)
             {
                 // The loop of the agent takes any failure of a beat as silence and beats again.
             }
