@@ -107,11 +107,14 @@ internal sealed class FileReads(ConfinedFolder checkpoint, ConfinedFolder restor
     }
 
     /// <summary>Stops watching files that the agent itself will read.</summary>
-    public void Forget(IReadOnlySet<string> names)
+    /// <param name="areChanged">They no longer hold what was restored, so no later read of them counts.</param>
+    public void Forget(IReadOnlySet<string> names, bool areChanged)
     {
         foreach (var watch in _unchanged.Where(one => one.Value.IsInFolder && names.Contains(one.Value.Name)).ToList())
         {
-            MayHaveMissed |= _unchanged.Remove(watch.Key);
+            _unchanged.Remove(watch.Key);
+            if (areChanged) Wrote(watch.Value.Name);
+            else MayHaveMissed = true;
         }
     }
 

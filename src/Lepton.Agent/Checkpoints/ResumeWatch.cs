@@ -58,9 +58,12 @@ internal sealed class ResumeWatch(
     }
 
     /// <summary>The agent reads a restored file once it has a new path, or another node has changed it.</summary>
+    /// <remarks>It may also see a truncation before the kernel, which first frees the blocks, reports it.</remarks>
     public void BeforeAgentReads(FileState file) => Look(reads =>
     {
-        reads.Forget(_given.Where(one => one.Value.Inode == file.Inode).Select(one => one.Key).ToHashSet());
+        var names = _given.Where(one => one.Value.Inode == file.Inode).ToList();
+        var isTruncated = names.Exists(one => file.SizeBytes < one.Value.SizeBytes);
+        reads.Forget(names.Select(one => one.Key).ToHashSet(), isTruncated);
         return CheckpointRead.NotYet;
     });
 

@@ -92,6 +92,25 @@ public sealed class ResumeWatchTests : IAsyncDisposable
         Assert.Equal(expected, (await watch.Ended(end, null!, CancellationToken.None)).Read);
     }
 
+    /// <summary>The new size shows at once, but the event of a large file comes much later.</summary>
+    [Theory]
+    [InlineData(0, CheckpointRead.Unread)]
+    [InlineData(100, CheckpointRead.Unknown)]
+    internal async Task The_agent_may_look_at_a_file_that_is_being_truncated(long seenBytes, CheckpointRead expected)
+    {
+        var files = Restore("a.pt");
+        var (watch, reports) = Watch("us-east", files);
+        using var closing = watch;
+        await watch.BeforeStart(TestContext.Current.CancellationToken);
+        var isKernelBlind = reports.Read == CheckpointRead.Unknown;
+
+        watch.BeforeAgentReads(files[0].State with { SizeBytes = seenBytes });
+        Do("save", "a.pt");
+        reports.Completed(new(default, default));
+
+        Assert.Equal(isKernelBlind ? CheckpointRead.Unknown : expected, reports.Read);
+    }
+
     [Fact]
     public void On_older_kernels_a_mapping_is_seen_by_its_access_time_or_counts_as_missed()
     {
